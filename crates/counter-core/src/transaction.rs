@@ -118,15 +118,20 @@ impl Transaction {
             let row = SubjectRow::decode(&value[..])?;
             self.subjects.entry(subject).or_insert(Subject { version, row, due_at: None });
         }
-        for subject in query.subjects {
-            self.subjects.entry(subject).or_default();
-        }
+        self.add_empty_rows(query.subjects);
         for (range, rows) in query.ranges.into_iter().zip(snapshot.ranges) {
             self.links.load(&range, &rows);
             self.ranges.0.insert(range, rows);
         }
         self.histories.extend(query.histories.into_iter().zip(snapshot.histories));
         Ok(())
+    }
+
+    /// Notes that these subjects have no row, unless one has been read.
+    pub(crate) fn add_empty_rows(&mut self, subjects: impl IntoIterator<Item = Pseudonym>) {
+        for subject in subjects {
+            self.subjects.entry(subject).or_default();
+        }
     }
 
     /// Removes from a query what has been read.

@@ -89,3 +89,14 @@ fn no_module_imports_a_higher_layer() {
     assert!(violations.is_empty(), "{}", violations.join("\n"));
     assert_eq!(found.len(), LAYERS.concat().len(), "a listed module does not exist");
 }
+
+#[test]
+fn planning_a_write_for_the_counter_needs_no_running_node() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/counter");
+    for source in ["plan", "updates.rs", "moves.rs"].iter().flat_map(|it| sources(&root.join(it))) {
+        let text = fs::read_to_string(&source).expect("UTF-8");
+        for word in ["async", "tokio", "CounterContext", "crate::system", "interlock_store"] {
+            assert!(!text.contains(word), "{} must not use {word}", source.display());
+        }
+    }
+}

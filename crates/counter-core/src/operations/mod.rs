@@ -4,6 +4,7 @@
 mod check;
 mod copy;
 mod dispute;
+mod dry_run;
 mod list;
 mod loan;
 mod position;
@@ -25,6 +26,7 @@ use interlock_wire::counter::{
 use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 
+pub use self::dry_run::DryRun;
 use self::restore::HeldCopies;
 use crate::limits::Limits;
 use crate::store::{Pseudonym, Query, Question, SHARED_SUFFIX};

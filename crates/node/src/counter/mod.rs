@@ -1,5 +1,5 @@
-//! The node's side of the counter: `keys` hides what is sent, this module makes the calls, and `outbox`
-//! sends what the replica has queued. `services/activities` decides whether any of it is used.
+//! The node's side of the counter: `keys` hides what is sent, `plan` decides what a call queues, `outbox` sends
+//! it, and this module makes the calls. `services/activities` decides whether any of it is used.
 
 mod batching;
 mod buffer;
@@ -8,6 +8,7 @@ mod context;
 mod copies;
 mod disputes;
 mod erasures;
+mod fetch;
 mod held;
 pub(crate) mod keys;
 mod mode;
@@ -15,6 +16,7 @@ pub(crate) mod monitor;
 mod moves;
 mod outbox;
 mod outcomes;
+pub(crate) mod plan;
 mod progress;
 mod reconcile;
 mod updates;
@@ -49,7 +51,7 @@ pub(crate) use self::keys::{UnsealedEntry, sender_of, undo_of};
 pub(crate) use self::outbox::{keep_connected, keep_in_step};
 pub(crate) use self::progress::ReconcileStage;
 use self::reconcile::StandbyMarksTimer;
-pub(crate) use self::updates::{decode_update, lost_period};
+pub(crate) use self::updates::decode_update;
 use crate::config::CounterConfig;
 use crate::storage::reads::read_for_stream;
 use crate::system::clock::Clock;
@@ -57,6 +59,7 @@ use crate::transport::{Credentials, Network, Roster, Transport};
 
 /// How long a call that no applicant waits for may take.
 const SLOW_TIMEOUT: Duration = Duration::from_secs(4);
+pub(crate) const SIMULATED: &str = "a node in simulated mode does not call the counter";
 
 /// The connection to the consortium's counter.
 pub(crate) struct Counter {
@@ -189,7 +192,7 @@ impl Counter {
         operation: Operation,
     ) -> Result<CallResponse, Status> {
         if node.settings.mode == Mode::Simulated {
-            return Err(unavailable("a node in simulated mode does not call the counter"));
+            return Err(unavailable(SIMULATED));
         }
         let is_urgent = matches!(operation, Operation::Check(_) | Operation::Read(_));
         let deadline = Instant::now()

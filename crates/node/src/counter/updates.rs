@@ -202,7 +202,7 @@ pub(super) fn state_of(counted: &CountedLoan) -> Loan {
     }
 }
 
-pub(crate) fn lost_period(loss: LossRow) -> LostPeriod {
+pub(super) fn lost_period(loss: LossRow) -> LostPeriod {
     LostPeriod { since: loss.since.unwrap_or(0), until: loss.found_at }
 }
 

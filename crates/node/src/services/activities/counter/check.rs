@@ -1,12 +1,12 @@
 //! Combines the counter's answer to a check with this node's decision.
 
-use interlock_engine::ledger::rows::ActRow;
+use interlock_engine::ledger::rows::{ActRow, CounterWrite, CounterWriteItem};
 use interlock_engine::local::Profile;
-use interlock_engine::replica::{Published, Write};
+use interlock_engine::replica::{Published, Write, is_replaying};
 use interlock_record::{ActivityKind, Measure, StatementId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{Answer, CallResponse, Check};
-use interlock_wire::{time, timestamp, v1};
+use interlock_wire::{ErrorReason, refusal, time, timestamp, v1};
 use tonic::Status;
 use tonic_types::StatusExt as _;
 
@@ -14,6 +14,7 @@ use super::super::check::{Application, decide_application, read_applicant};
 use super::super::keeping::keep_check;
 use super::{CounterSharing, entries};
 use crate::checks::new_row;
+use crate::counter::plan::CaseIds;
 use crate::counter::{Counter, counted_row, unavailable};
 use crate::services::borrower::{Applicant, add_hashed_placeholders, is_counted};
 use crate::services::person::Origin;
@@ -161,6 +162,30 @@ impl CounterSharing<'_> {
                 .map(ActRow::measure)
         });
         limits.max().unwrap_or(Measure::Review)
+    }
+
+    /// Sends the deferred writes and queued closes of an application, which a check would otherwise overtake.
+    async fn send_earlier_writes(
+        &self,
+        origin: &Origin,
+        number: &str,
+        ids: &[Vec<u8>],
+    ) -> Result<(), Status> {
+        let Self { node, counter } = self;
+        let mut waiting = Vec::new();
+        if is_replaying(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))? {
+            let case = CaseIds { number: String::new(), ids: ids.to_vec() };
+            waiting
+                .extend(node.counter_context.replay_state(vec![case]).await?.deferred.into_keys());
+        }
+        if waiting.is_empty() {
+            return counter.await_barrier(&node.counter_context, number, ids).await;
+        }
+        let release =
+            |id| CounterWriteItem { id, releases_deferred: true, ..CounterWriteItem::default() };
+        let items = waiting.into_iter().map(release).collect();
+        let write = CounterWrite { items, closes: true, ..CounterWrite::default() };
+        node.commit::<Published>(origin, Write::Counter(write)).await.map(drop)
     }
 
     async fn ask(

@@ -3,11 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::is_mistake;
-use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow};
+use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow, QueuedWrite};
 use interlock_engine::ledger::{Column, Ledger as _};
-use interlock_engine::replica::{IdempotencyKey, activities_of_case, subject_evidence};
-use interlock_record::{ActivityKind, Outcome, Statement, SubjectTag, hex};
+use interlock_engine::local::Mode;
+use interlock_engine::replica::{
+    IdempotencyKey, activities_of_case, deferred_items, subject_evidence,
+};
+use interlock_record::{ActivityKind, Outcome, Statement, SubjectTag};
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{Entry, Undo, Update, time};
@@ -16,50 +18,16 @@ use prost::Message as _;
 use tokio::time::{Instant, timeout};
 use tonic::Status;
 
-use super::CounterSharing;
 use super::erased::feed_copies;
-use super::replay::{ReplayState, deferred_cases, replay_state};
-use crate::counter::{Counter, UnsealedEntry, undo_of};
+use crate::counter::plan::{CaseIds, Planner};
+use crate::counter::{Counter, SIMULATED, UnsealedEntry, decode_update, unavailable, undo_of};
 use crate::services::{ReadContext, WriteContext, read_store};
-
-pub(super) fn encoded(id: Vec<u8>, action: Action) -> Vec<u8> {
-    Update { id, action: Some(action), queued_at: 0 }.encode_to_vec()
-}
 
 /// The audit entry of a call that goes to the counter directly.
 pub(super) fn only_audited(act: &str, subject: SubjectTag, detail: String) -> CounterWrite {
     let item =
         CounterWriteItem { subject: subject.0.to_vec(), detail, ..CounterWriteItem::default() };
     CounterWrite { items: vec![item], act: act.to_owned(), ..CounterWrite::default() }
-}
-
-impl CounterSharing<'_> {
-    pub(super) fn item(&self, entry: &Entry, action: Action, detail: &str) -> CounterWriteItem {
-        let owned = self.counter.key.open(self.node.me, entry);
-        let deletes = match action {
-            Action::Close(cause) => v1::WithdrawCause::try_from(cause)
-                .is_ok_and(|it| it.try_into().is_ok_and(is_mistake)),
-            _ => matches!(action, Action::Erase(_)),
-        };
-        CounterWriteItem {
-            id: entry.id.clone(),
-            cancels_deferred: deletes,
-            is_reported: entry.is_reported,
-            leaves_tombstone: deletes
-                && matches!(action, Action::Close(_))
-                && entry.dispute_results().all(|it| it.outcome() == v1::Outcome::Rejected),
-            deleted_application: owned
-                .as_ref()
-                .filter(|_| deletes && entry.kind() == v1::ActivityKind::Applied)
-                .map(|it| it.case_ref.clone()),
-            subject: owned.as_ref().map(|it| it.subject.0.to_vec()).unwrap_or_default(),
-            is_repeat: matches!(action, Action::Close(cause) if !entry.is_closed_by(cause.try_into().unwrap_or_default())),
-            update: Some(encoded(entry.id.clone(), action)),
-            detail: format!("of {}, {detail}", hex(&entry.id)),
-            loan: owned.map(|it| it.case_ref).filter(|_| entry.kind() == v1::ActivityKind::Granted),
-            ..CounterWriteItem::default()
-        }
-    }
 }
 
 impl WriteContext {
@@ -79,10 +47,13 @@ impl WriteContext {
         if self.is_retry(request) {
             return Ok(Some(write));
         }
-        let (sharing, ids) = (CounterSharing { node: self, counter }, [id.0.to_vec()]);
-        let replay = replay_state(self, counter, &[(String::new(), ids.to_vec())]).await?;
-        let mut found = counter.get(&self.counter_context, &ids).await?;
-        let unsent = replay.unsent(&ids, &[]).pop().filter(|_| write.closes);
+        if self.settings.mode == Mode::Simulated {
+            return Err(unavailable(SIMULATED));
+        }
+        let case = CaseIds { number: String::new(), ids: vec![id.0.to_vec()] };
+        let planner = counter.planner(&self.counter_context, vec![case.clone()]).await?;
+        let mut found = planner.found(&case.ids);
+        let unsent = if write.closes { planner.may_be_added(&case, &[]).pop() } else { None };
         found.retain(|it| unsent.is_none() || it.closed_at.is_none());
         let entry = found.first().cloned().or(unsent);
         let entry = entry.ok_or_else(|| {
@@ -95,7 +66,7 @@ impl WriteContext {
         let (now, is_loan) = (self.now(), entry.kind() == v1::ActivityKind::Granted);
         let (action, detail) = match statement {
             Statement::Withdraw(it) => {
-                write.items = sharing.close_items((&ids, &found), it.cause, &replay);
+                write.items = planner.close(&case, &found, it.cause);
                 return Ok(Some(write));
             }
             Statement::Erase(it) => (Action::Erase(!is_loan), format!("ground {}", it.ground)),
@@ -122,7 +93,7 @@ impl WriteContext {
                 ));
             }
         };
-        let mut item = sharing.item(&entry, action, &detail);
+        let mut item = planner.change(&entry, action, &detail);
         if matches!(statement, Statement::Erase(_)) {
             let (node, key) = (self.clone(), counter.key.clone());
             item.feed_copies = read_store(move || feed_copies(&node, &key, &entry)).await?;
@@ -246,21 +217,17 @@ pub(in crate::services) async fn undone_entries(
     };
     counter.flush(&node.counter_context).await?;
     let undo = undo_at_counter(node, import.clone()).await?;
-    let removed = |replay: ReplayState, ids: &[Vec<u8>], mut found: Vec<Entry>| {
-        replay.apply(ids, &mut found);
-        found.iter().filter(|it| it.is_undone_by(&undo)).count() as u64
+    let removed = |planner: Planner<'_>, cases: &[CaseIds]| {
+        let entries = cases.iter().flat_map(|it| planner.after_deferred(it));
+        entries.filter(|it| it.is_undone_by(&undo)).count() as u64
     };
-    let (mut count, mut deferred, mut next) =
-        (0, BTreeSet::new(), import.can_undo().then(Vec::new));
-    while let Some(from) = next {
-        let (cases, following) = deferred_cases(node, counter, import.id, from).await?;
-        let mut ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
-        ids.retain(|id| deferred.insert(id.clone()));
-        count += removed(
-            replay_state(node, counter, &cases).await?,
-            &ids,
-            counter.get(&node.counter_context, &ids).await?,
-        );
+    let mut count = 0;
+    let mut deferred = BTreeSet::new();
+    let mut next = import.can_undo().then(Vec::new);
+    while next.is_some() {
+        let (mut cases, following) = deferred_cases(node, counter, import.id, next).await?;
+        cases.retain(|it| deferred.insert(it.ids[0].clone()));
+        count += removed(counter.planner(&node.counter_context, cases.clone()).await?, &cases);
         next = following;
         if next.is_some() && Instant::now() >= deadline {
             return Ok((count, false));
@@ -271,14 +238,40 @@ pub(in crate::services) async fn undone_entries(
         let mut page =
             counter.list(&node.counter_context, Of::Sender(undo.sender), from, 1).await?;
         page.entries.retain(|it| !deferred.contains(&it.id));
-        let case =
-            |it: &Entry| Some((counter.key.open(node.me, it)?.case_ref, vec![it.id.clone()]));
-        let cases: Vec<_> = page.entries.iter().filter_map(case).collect();
-        let ids: Vec<_> = page.entries.iter().map(|it| it.id.clone()).collect();
-        count += removed(replay_state(node, counter, &cases).await?, &ids, page.entries);
+        let cases: Vec<_> =
+            page.entries.iter().filter_map(|it| case_of(node, counter, it)).collect();
+        let planner = counter.planner_with(&node.counter_context, &cases, page.entries).await?;
+        count += removed(planner, &cases);
         from = page.next;
         if from.is_empty() || Instant::now() >= deadline {
             return Ok((count, from.is_empty()));
         }
     }
+}
+
+/// The cases that an import has recorded among a page of the deferred items, and the next page.
+async fn deferred_cases(
+    node: &ReadContext,
+    counter: &Counter,
+    import: u64,
+    mut from: Option<Vec<u8>>,
+) -> Result<(Vec<CaseIds>, Option<Vec<u8>>), Status> {
+    let store = node.store.clone();
+    let (items, next) = read_store(move || Ok((deferred_items(&store, &mut from)?, from))).await?;
+    let mut cases = Vec::new();
+    for item in items {
+        if let QueuedWrite::Update(queued) = item.write
+            && queued.import == Some(import)
+            && let Ok(Update { action: Some(Action::Record(draft)), .. }) = decode_update(&queued)
+        {
+            let entry = Entry { id: queued.entry, sealed: draft.sealed, ..Entry::default() };
+            cases.extend(case_of(node, counter, &entry));
+        }
+    }
+    Ok((cases, next))
+}
+
+fn case_of(node: &ReadContext, counter: &Counter, entry: &Entry) -> Option<CaseIds> {
+    let number = counter.key.open(node.me, entry)?.case_ref;
+    Some(CaseIds { number, ids: vec![entry.id.clone()] })
 }

@@ -6,10 +6,9 @@ mod check;
 mod entries;
 mod erased;
 mod person;
-mod replay;
 mod switch;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow};
 use interlock_engine::local::{Actor, Mode};
@@ -17,24 +16,23 @@ use interlock_engine::replica::{ActivityChange, IdempotencyKey, Published, Repea
 use interlock_record::{ActivityKind, Statement, WithdrawCause, hex, unhex};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
-use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{self, Entry, time};
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
+use self::entries::undo_at_counter;
 pub(in crate::services) use self::entries::{
     ask_if_running, describe_entry, entries_with, undone_entries,
 };
-use self::entries::{encoded, undo_at_counter};
 pub(in crate::services) use self::erased::counted_loans;
 pub(in crate::services) use self::person::{CountedPerson, counted_disputes, opened_disputes};
-use self::replay::CaseIds;
 use super::check::Application;
 use super::feeds::FeedSharing;
 use super::in_effect;
 use super::own::OwnCase;
 use super::sharing::{ActivityDispute, Sharing};
+use crate::counter::plan::CaseIds;
 use crate::counter::{Counter, UnsealedEntry, sender_of};
 use crate::services::borrower::Borrower;
 use crate::services::person::Origin;
@@ -86,39 +84,16 @@ impl Sharing for CounterSharing<'_> {
                 counter.key.draft(node.me, activity, borrower, &format!("\0{token}/{index}"));
             entries.push((activity, counter::Draft { sender, ..draft }));
         }
-        let cases = entries
-            .iter()
-            .filter_map(|(it, draft)| Some((it.case_ref.clone()?, draft.ids.clone())));
-        let cases: Vec<_> = cases.collect();
-        let replay = self.replay_with_tombstones(&cases).await?;
-        for (_, draft) in &mut entries {
-            replay.follow_move(&mut draft.ids);
-        }
-        let found = self.find(entries.iter().map(|(_, it)| it.ids.clone()).collect()).await?;
-        let (mut items, mut added) = (Vec::new(), BTreeSet::new());
+        let cases = entries.iter().map(|(activity, draft)| CaseIds {
+            number: activity.case_ref.clone().unwrap_or_default(),
+            ids: draft.ids.clone(),
+        });
+        let cases = cases.collect();
+        let planner = counter.planner(&node.counter_context, cases).await?;
         let barred = self.barred(&drafts).await?;
-        for (((activity, mut draft), same), barred) in entries.into_iter().zip(found).zip(barred) {
-            if let Some(item) = barred {
-                items.push(item);
-                continue;
-            }
-            let known = recorded(&same, draft.id_type());
-            draft.lost_senders = known.map(|it| replay.lost_senders(it)).unwrap_or_default();
-            let id = known.map_or(&draft.ids[0], |it| &it.id).clone();
-            let is_news =
-                known.is_none_or(|it| !it.senders.contains(&0) && !it.senders.contains(&sender));
-            let mut item = CounterWriteItem {
-                is_repeat: known.is_some() || !added.insert(id.clone()),
-                detail: format!("{}, entry {}", activity.kind, hex(&id)),
-                id,
-                subject: activity.subject.0.to_vec(),
-                update: is_news.then(|| encoded(Vec::new(), Action::Record(draft.clone()))),
-                ..CounterWriteItem::default()
-            };
-            if let Some(number) = &activity.case_ref {
-                replay.defer_record((number, draft), &same, &mut item);
-            }
-            items.push(item);
+        let mut items = Vec::new();
+        for ((activity, draft), barred) in entries.into_iter().zip(barred) {
+            items.push(barred.unwrap_or_else(|| planner.record(activity, draft, &items)));
         }
         let write = CounterWrite { items, act: "ACTIVITY".to_owned(), ..CounterWrite::default() };
         let (published, _) = node
@@ -134,20 +109,20 @@ impl Sharing for CounterSharing<'_> {
         cases: Vec<OwnCase>,
         cause: WithdrawCause,
     ) -> Result<v1::CloseActivityResponse, Status> {
-        let mut named = self.case_ids(cases.clone()).await?;
-        let replay = self.replay_with_tombstones(&named).await?;
-        for (_, ids) in &mut named {
-            replay.follow_deferred_move(ids);
-        }
-        let found = self.find_cases(&named).await?;
+        let requested = self.case_ids(cases.clone()).await?;
+        let planner = self.counter.planner(&self.node.counter_context, requested.clone()).await?;
         let is_retry = self.node.is_retry(request.as_ref());
         let public = FeedSharing(self.node)
             .close(origin, None, if is_retry { Vec::new() } else { cases }, cause)
             .await?;
-        let (mut items, mut unknown, mut seen) = (Vec::new(), Vec::new(), BTreeSet::new());
-        for ((index, mut entries), (_, ids)) in (0..).zip(found).zip(&named) {
+        let mut items = Vec::new();
+        let mut unknown = Vec::new();
+        let mut seen = BTreeSet::new();
+        for (index, mut case) in (0..).zip(requested) {
+            planner.follow_deferred_move(&mut case.ids);
+            let mut entries = planner.found(&case.ids);
             entries.retain(|it| it.is_closed_by(cause.into()));
-            let closes = self.close_items((ids, &entries), cause, &replay);
+            let closes = planner.close(&case, &entries, cause);
             if closes.is_empty() && public.unknown.contains(&index) {
                 unknown.push(index);
             } else if closes.is_empty() {
@@ -233,22 +208,22 @@ impl Sharing for CounterSharing<'_> {
             ActivityChange::Close(kind, case_ref, _) => OwnCase { borrower, kind, case_ref },
         });
         let cases: Vec<_> = cases.collect();
-        let mut named = self.case_ids(cases).await?;
-        let replay = self.replay_with_tombstones(&named).await?;
-        for ((_, change), (_, ids)) in changes.iter().zip(&mut named) {
+        let requested = self.case_ids(cases).await?;
+        let planner = self.counter.planner(&self.node.counter_context, requested.clone()).await?;
+        let mut found = Vec::new();
+        let mut loans = Vec::new();
+        for ((borrower, change), mut case) in changes.iter().zip(requested) {
             match change {
-                ActivityChange::Record(_) => replay.follow_move(ids),
-                ActivityChange::Close(..) => replay.follow_deferred_move(ids),
+                ActivityChange::Record(_) => planner.follow_move(&mut case.ids),
+                ActivityChange::Close(..) => planner.follow_deferred_move(&mut case.ids),
             }
-        }
-        let (mut found, mut loans) = (self.find_cases(&named).await?, Vec::new());
-        for (((borrower, change), entries), (_, ids)) in changes.iter().zip(&mut found).zip(&named)
-        {
-            if undo.is_some() {
-                replay.apply(ids, entries);
-            } else if matches!(change, ActivityChange::Close(..)) {
-                entries.extend(replay.unsent(ids, &[]));
-            }
+            found.push(match change {
+                _ if undo.is_some() => planner.after_deferred(&case),
+                ActivityChange::Record(_) => planner.found(&case.ids),
+                ActivityChange::Close(..) => {
+                    [planner.found(&case.ids), planner.may_be_added(&case, &[])].concat()
+                }
+            });
             loans.push(match change {
                 ActivityChange::Record(it) if undo.is_none() => {
                     erased::named_loan(it, borrower.tags().collect())
@@ -271,7 +246,8 @@ impl Sharing for CounterSharing<'_> {
                 match change {
                     _ if is_erased => erased::preview(),
                     ActivityChange::Record(it) => {
-                        preview_of(recorded(&same, it.id_type.into()).or(closed), undone.as_ref())
+                        let known = same.iter().find(|entry| entry.stands_for(it.id_type.into()));
+                        preview_of(known.or(closed), undone.as_ref())
                     }
                     ActivityChange::Close(..) if same.is_empty() => public,
                     ActivityChange::Close(..) => preview_of(open.or(closed), undone.as_ref()),
@@ -312,25 +288,6 @@ impl Sharing for CounterSharing<'_> {
 }
 
 impl CounterSharing<'_> {
-    /// This member's entries for each list of ids. A node in simulated mode has none.
-    async fn find(&self, ids: Vec<Vec<Vec<u8>>>) -> Result<Vec<Vec<Entry>>, Status> {
-        let is_simulated = self.node.settings.mode == Mode::Simulated;
-        let entries = if is_simulated {
-            Vec::new()
-        } else {
-            self.counter.get(&self.node.counter_context, &ids.concat()).await?
-        };
-        let by_id: BTreeMap<_, _> = entries.iter().map(|it| (&it.id, it)).collect();
-        Ok(ids
-            .iter()
-            .map(|ids| ids.iter().filter_map(|id| by_id.get(id).copied().cloned()).collect())
-            .collect())
-    }
-
-    async fn find_cases(&self, cases: &[CaseIds]) -> Result<Vec<Vec<Entry>>, Status> {
-        self.find(cases.iter().map(|(_, ids)| ids.clone()).collect()).await
-    }
-
     async fn case_ids(&self, cases: Vec<OwnCase>) -> Result<Vec<CaseIds>, Status> {
         let (node, key) = (self.node.clone(), self.counter.key.clone());
         let ids = move |OwnCase { borrower, kind, case_ref }| {
@@ -338,17 +295,13 @@ impl CounterSharing<'_> {
             let kinds = ActivityKind::ALL.iter().filter(|it| kind.is_none_or(|kind| kind == **it));
             let ids = kinds.flat_map(|kind| key.ids(node.me, *kind, &case_ref, borrower.tags()));
             let ids = ids.collect();
-            Ok((case_ref, ids))
+            Ok(CaseIds { number: case_ref, ids })
         };
         read_store(move || cases.into_iter().map(ids).collect()).await
     }
 }
 
-/// The entry that stands for an activity under an identifier of this type.
-fn recorded(same: &[Entry], id_type: v1::IdType) -> Option<&Entry> {
-    same.iter().find(|it| it.stands_for(id_type))
-}
-
+/// Describes the entry that a change would meet.
 fn preview_of(entry: Option<&Entry>, undone: Option<&counter::Undo>) -> v1::ActivityPreview {
     let state = match entry {
         None => v1::ActivityState::Unknown,

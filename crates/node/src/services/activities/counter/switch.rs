@@ -12,8 +12,7 @@ use interlock_wire::counter::update::Action;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::Status;
 
-use super::CounterSharing;
-use super::entries::encoded;
+use crate::counter::plan::encoded;
 use crate::counter::{Counter, erased_at, unavailable};
 use crate::services::activities::list::STATEMENTS_PER_PAGE;
 use crate::services::person::Origin;
@@ -72,14 +71,15 @@ impl WriteContext {
     ) -> Result<(), Status> {
         let drafts: Vec<_> =
             activities.iter().map(|(_, it)| counter.key.moved_draft(self.me, it)).collect();
-        let ids: Vec<_> = drafts.iter().map(|it| it.ids.clone()).collect();
-        let found = CounterSharing { node: self, counter }.find(ids.clone()).await?;
-        let tombstones = counter.held(&self.counter_context, &ids.concat()).await?.tombstones;
+        let ids: Vec<_> = drafts.iter().flat_map(|it| it.ids.clone()).collect();
+        let found = counter.get(&self.counter_context, &ids).await?;
+        let tombstones = counter.held(&self.counter_context, &ids).await?.tombstones;
         let deleted: BTreeSet<_> = tombstones.into_iter().map(|it| it.id).collect();
         let node = self.clone();
-        let erased = read_store(move || erased_among(&node.store, ids.concat())).await?;
+        let erased = read_store(move || erased_among(&node.store, ids)).await?;
         let (mut moved, mut withdrawals) = (Vec::new(), Vec::new());
-        for (((named, state), draft), entries) in activities.into_iter().zip(drafts).zip(found) {
+        for ((named, state), draft) in activities.into_iter().zip(drafts) {
+            let entries: Vec<_> = found.iter().filter(|it| draft.ids.contains(&it.id)).collect();
             let is_erased = entries.is_empty() && draft.ids.iter().any(|id| erased.contains(id));
             if is_erased && !state.is_retracted {
                 let withdraw = Withdraw { statement: state.id, cause: WithdrawCause::Error };

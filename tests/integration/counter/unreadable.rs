@@ -59,7 +59,7 @@ async fn unreadable_writes_are_reported_and_block_no_other_loan() {
     })
     .await;
 
-    report(acme, 1, "CURRENT");
+    report(acme, 1, "CURRENT --correction");
     all_sent(acme).await;
     assert_eq!(counts(acme, 1).await.1, 1);
 }

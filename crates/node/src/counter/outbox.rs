@@ -188,6 +188,20 @@ impl Counter {
             self.sent.send_modify(|it| *it = Ok(last));
             return Ok(false);
         };
+        // This comes first, because a restarted node skips the whole batch once the counter has it.
+        if !unreadable.is_empty() {
+            for item in &unreadable {
+                tracing::error!(
+                    item,
+                    "a write for the counter cannot be read, and is set aside: run `interlock node doctor`"
+                );
+            }
+            let set_aside = copies.update(move |draft| {
+                draft.changes.unreadable = unreadable;
+                Ok(())
+            });
+            Box::pin(set_aside).await?;
+        }
         for mut put in puts {
             // An older counter would refuse the whole batch, and so block the outbox.
             let has_disputes = put.updates.iter().any(carries_dispute);
@@ -204,14 +218,7 @@ impl Counter {
             copies.reconcile(ReconcileStage::Copy).await?;
         }
         self.sent.send_modify(|it| *it = Ok(last));
-        for item in &unreadable {
-            tracing::error!(
-                item,
-                "a write for the counter cannot be read, and is set aside: run `interlock node doctor`"
-            );
-        }
         let acknowledge = copies.update(move |draft| {
-            draft.changes.unreadable = unreadable;
             draft.sent = Some(last);
             Ok(true)
         });

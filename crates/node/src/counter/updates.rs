@@ -46,8 +46,12 @@ impl OutboxReader<'_> {
         let mut position = None;
         while last < outbox.last && updates.len() < MAX_BATCH {
             last += 1;
-            let Some(item) = QueuedItem::read(ledger, &OutboxItem::key(last))? else {
-                batch.unreadable.push(last);
+            let key = OutboxItem::key(last);
+            let Some(item) = QueuedItem::read(ledger, &key)? else {
+                // An earlier attempt may have set it aside.
+                if ledger.get(Column::Meta, &key)?.is_some() {
+                    batch.unreadable.push(last);
+                }
                 continue;
             };
             if let QueuedWrite::Undo { import, .. } = item.write

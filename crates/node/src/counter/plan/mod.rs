@@ -49,10 +49,11 @@ impl Planner<'_> {
     pub(crate) fn after_deferred(&self, case: &CaseIds) -> Vec<Entry> {
         let found = self.found(&case.ids);
         let loan = self.running_loan(case).or_else(|| self.unshared_loan(case, &found));
-        let mut operations = Vec::from_iter(loan.map(put_loan));
+        let mut operations = Vec::new();
         for deferred in case.ids.iter().filter_map(|id| self.replay.deferred.get(id)) {
             operations.extend_from_slice(&deferred.released);
         }
+        operations.extend(loan.map(put_loan));
         if operations.is_empty() { found } else { self.run(&found, operations) }
     }
 
@@ -64,7 +65,10 @@ impl Planner<'_> {
             && let Some(loan) = self.running_loan(case)
         {
             let reported_at = loan.version.unwrap_or_default().reported_at;
-            added = self.dry_run.run(&[], vec![put_loan(loan)], reported_at);
+            for entry in self.dry_run.run(&[], vec![put_loan(loan)], reported_at) {
+                // Its close then names the borrower, whom a later correction may replace.
+                added.push(Entry { is_reported: false, ..entry });
+            }
         }
         for id in case.ids.iter().filter(|id| found.iter().all(|it| it.id != **id)) {
             let Some(deferred) = self.replay.deferred.get(id) else { continue };

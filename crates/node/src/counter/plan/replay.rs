@@ -36,7 +36,7 @@ pub(crate) struct ReplayState {
 pub(crate) struct DeferredWrites {
     /// What callers have asked for, without the recordings of undone imports.
     pub(super) requested: Vec<Action>,
-    /// What the counter would get if the loss were acknowledged now.
+    /// What their release would send. The undo of a recording follows it directly.
     pub(super) released: Vec<Operation>,
 }
 

@@ -83,7 +83,7 @@ impl Planner<'_> {
             match entry.kind() {
                 v1::ActivityKind::Granted => item.loan = Some(unsealed.case_ref),
                 v1::ActivityKind::Applied if deletes => {
-                    item.deleted_application = Some(unsealed.case_ref)
+                    item.deleted_application = Some(unsealed.case_ref);
                 }
                 _ => {}
             }

@@ -16,8 +16,8 @@ use interlock_node::config::MetricsConfig;
 use interlock_node::custody::TransportKeys;
 use interlock_node::system::shutdown::{Shutdown, ShutdownTrigger};
 use interlock_node::transport::{
-    API_CONNECTION_WINDOW, API_MAX_STREAMS, Credentials, Network as _, PeerConnection,
-    PeerIdentity, Refusals, RefusedConnection, Roster, Tcp, Transport, with_limits,
+    API_CONNECTION_WINDOW, API_MAX_STREAMS, Credentials, Network, PeerConnection, PeerIdentity,
+    Refusals, RefusedConnection, Roster, Tcp, Transport, with_limits,
 };
 use interlock_record::{ConsortiumId, FeedId, PublicKey};
 use interlock_wire::counter::call_request::Operation;
@@ -134,6 +134,18 @@ impl Counter {
     /// # Errors
     /// When the store cannot be used, or the address cannot be bound.
     pub async fn start(options: Options, address: &str) -> anyhow::Result<Self> {
+        Self::start_on(Tcp, options, address).await
+    }
+
+    /// As [`Self::start`], on another network, such as a simulated one.
+    ///
+    /// # Errors
+    /// As [`Self::start`].
+    pub async fn start_on(
+        network: impl Network,
+        options: Options,
+        address: &str,
+    ) -> anyhow::Result<Self> {
         let consortium = watch::Sender::new(Arc::new(options.stored().await?));
         let Options { signer, clock, charter, .. } = options.clone();
         let (problem, meters) = (watch::Sender::new(None), Meters::new());
@@ -162,12 +174,8 @@ impl Counter {
             clock: clock.clone(),
         };
         let credentials = Arc::new(Credentials::new(keys.fresh()?));
-        let transport = Transport {
-            network: Tcp,
-            credentials: credentials.clone(),
-            roster: shared.clone(),
-            clock,
-        };
+        let transport =
+            Transport { network, credentials: credentials.clone(), roster: shared.clone(), clock };
         let ((trigger, shutdown), (refused, refusals)) =
             (Shutdown::channel(), mpsc::channel(MAX_WAITING_REFUSALS));
         let listening = transport.listen(address, Refusals::new(refused), shutdown.begun()).await;

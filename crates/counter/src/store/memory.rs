@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use interlock_counter_core::store::{Query, Snapshot, StampClock};
 use interlock_counter_core::tables::Tables;
-use interlock_node::system::clock;
+use interlock_node::system::clock::{self, Clock};
 
 use super::StoreError;
 
@@ -13,13 +13,19 @@ use super::StoreError;
 pub struct Memory {
     tables: Arc<Mutex<Tables>>,
     pub(super) stamps: StampClock,
+    clock: Option<Clock>,
 }
 
 impl Memory {
+    /// An empty store that takes its time from this clock instead of the system's.
+    pub fn with_clock(clock: Clock) -> Self {
+        Self { clock: Some(clock), ..Self::default() }
+    }
+
     /// A backup, for [`Self::restore`].
     #[must_use]
     pub fn dump(&self) -> Self {
-        Self { tables: Arc::new(Mutex::new(self.tables().clone())), stamps: self.stamps.clone() }
+        Self { tables: Arc::new(Mutex::new(self.tables().clone())), ..self.clone() }
     }
 
     /// Replaces the contents with those of a backup. A new store in its place leaves this one empty.
@@ -28,9 +34,14 @@ impl Memory {
         self.tables().restore(restored);
     }
 
-    pub(super) fn read(&self, query: &Query) -> Result<Snapshot, StoreError> {
+    /// Answers a query.
+    ///
+    /// # Errors
+    /// When the tables do not exist.
+    pub fn read(&self, query: &Query) -> Result<Snapshot, StoreError> {
         let tables = self.tables();
-        let now = query.now.unwrap_or_else(clock::now);
+        let now =
+            query.now.unwrap_or_else(|| self.clock.as_ref().map_or_else(clock::now, Clock::now));
         tables.read(query, now.micros()).ok_or(StoreError::NotInitialised)
     }
 

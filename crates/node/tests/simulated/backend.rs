@@ -204,11 +204,16 @@ fn tagged(about: u8) -> v1::Subject {
     v1::Subject { by: Some(By::Tag(subject(about).0.to_vec())) }
 }
 
-/// Uses the node of this host, for as long as it lives.
-pub(crate) async fn work(book: &Book) -> turmoil::Result {
+/// Connects to the API of this host's node.
+pub(crate) async fn connect() -> Result<Channel, tonic::transport::Error> {
     let connector =
         tower::service_fn(|_: Uri| async { TcpStream::connect(API).await.map(TokioIo::new) });
-    let channel = Endpoint::from_static("http://api").connect_with_connector(connector).await?;
+    Endpoint::from_static("http://api").connect_with_connector(connector).await
+}
+
+/// Uses the node of this host, for as long as it lives.
+pub(crate) async fn work(book: &Book) -> turmoil::Result {
+    let channel = connect().await?;
     tokio::try_join!(write(book, &channel), follow(book, &channel), ask(book, &channel))?;
     Ok(())
 }

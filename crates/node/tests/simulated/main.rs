@@ -24,8 +24,11 @@
 //! - every write that was acknowledged is there, and once, however often it was tried;
 //! - nothing that was withdrawn counts;
 //! - every journal is without a gap, and is what its follower got.
+//!
+//! `counter` runs one node and the counter in the same way.
 
 mod backend;
+mod counter;
 mod faults;
 mod member;
 mod verdict;
@@ -284,20 +287,25 @@ mod full {
     }
 }
 
-/// `SEED=7` or `SEED=1000..2000`, with the nodes' logs as `RUST_LOG` says.
 #[test]
 fn seed_0_or_the_seeds_that_are_asked_for() {
-    let Ok(asked) = std::env::var("SEED") else { return seeds(0..1) };
-    tracing_subscriber::fmt()
+    seeds(requested_seeds().unwrap_or(0..1));
+}
+
+/// Reads `SEED=7` or `SEED=1000..2000`. If it is set, the nodes log as `RUST_LOG` says.
+fn requested_seeds() -> Option<Range<u64>> {
+    let asked = std::env::var("SEED").ok()?;
+    // Another test may have installed it.
+    let _ = tracing_subscriber::fmt()
         .with_env_filter(EnvFilter::from_default_env())
         .with_timer(VirtualTime)
         .with_test_writer()
-        .init();
+        .try_init();
     let number = |text: &str| text.parse::<u64>().expect("expected SEED=7 or SEED=1000..2000");
-    seeds(match asked.split_once("..") {
+    Some(match asked.split_once("..") {
         Some((from, to)) => number(from)..number(to),
         None => number(&asked)..number(&asked) + 1,
-    });
+    })
 }
 
 /// Logs say when something happened in the simulation.

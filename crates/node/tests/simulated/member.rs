@@ -13,7 +13,7 @@ use interlock_node::custody::peppers::Peppers;
 use interlock_node::system::clock::Clock;
 use interlock_node::{Config, FirstSignature, LoadedConfig, RestoreOptions, Sandbox, restore};
 use interlock_record::{Pepper, Placeholders, Span, Time};
-use interlock_store::{ContentKeys, Store};
+use interlock_store::{ContentKeys, Restored, Store};
 use interlock_trials::consortium::{self, Consortium};
 use interlock_trials::dice::Dice;
 use tokio::sync::oneshot;
@@ -76,7 +76,7 @@ impl Member {
 
     /// Backs up the store of its node, which is down.
     pub(crate) fn back_up(&self) {
-        let config = self.materials().config;
+        let config = self.materials("").config;
         let store = Store::open(&config.data, [1; 8]).expect("the node has left its store");
         let keys = ContentKeys::open(&config.content_keys()).expect("a directory for the keys");
         let mut file = std::fs::File::create(self.directory.join("backup")).expect("a new file");
@@ -84,12 +84,12 @@ impl Member {
     }
 
     /// Replaces the store with that backup. The new store has a journal of its own.
-    pub(crate) fn restore(&self) {
-        let config = self.materials().config;
+    pub(crate) fn restore(&self) -> Restored {
+        let config = self.materials("").config;
         std::fs::remove_dir_all(&config.data).expect("the directory exists");
         let (from, content_keys) = (self.directory.join("backup"), Some(config.content_keys()));
-        restore(&RestoreOptions { from, data: config.data, content_keys }).expect("a restore");
         self.book.open().journal.clear();
+        restore(&RestoreOptions { from, data: config.data, content_keys }).expect("a restore")
     }
 
     pub(crate) fn set_clock_ahead(&self, by: Duration) {
@@ -105,13 +105,14 @@ impl Member {
         format!("m{number}.invalid")
     }
 
-    fn materials(&self) -> LoadedConfig {
+    /// `settings` are further lines of the configuration file.
+    pub(crate) fn materials(&self, settings: &str) -> LoadedConfig {
         let feed = consortium::feed(self.number, 1);
         let (directory, port) = (self.directory.display(), self.port);
         let config = format!(
             "charter = ''\npepper = ''\nmember = '{}'\ndata = '{directory}/data'\n\
-             last_signed = '{directory}/last-signed'\nlisten = '0.0.0.0:{port}'\nseen_every = '5s'\n\
-             api.listen = '{API}'",
+             last_signed = '{directory}/last-signed'\nlisten = '0.0.0.0:{port}'\n\
+             api.listen = '{API}'\n{settings}",
             feed.member
         );
         let config: Config = toml::from_str(&config).expect("a configuration");
@@ -131,16 +132,25 @@ impl Member {
         }
     }
 
-    /// Runs the node and, once that is ready, its backend.
-    pub(crate) async fn live(self: Rc<Self>) -> turmoil::Result {
-        let (ready, up) = oneshot::channel();
+    pub(crate) async fn run_node(
+        &self,
+        materials: LoadedConfig,
+        ready: oneshot::Sender<()>,
+    ) -> anyhow::Result<()> {
         let node = interlock_node::run(
-            self.materials(),
+            materials,
             FirstSignature::Careful,
             self.wires.clone(),
             pending(),
             |_| ready.send(()).expect("the backend waits"),
         );
+        Box::pin(node).await
+    }
+
+    /// Runs the node and, once that is ready, its backend.
+    pub(crate) async fn live(self: Rc<Self>) -> turmoil::Result {
+        let (ready, up) = oneshot::channel();
+        let node = self.run_node(self.materials("seen_every = '5s'"), ready);
         let backend = async {
             up.await?;
             backend::work(&self.book).await
@@ -156,7 +166,7 @@ impl Member {
 }
 
 /// Virtual time, `ahead` of everybody else's.
-fn clock(ahead: Span, set_ahead: Arc<AtomicU64>) -> Clock {
+pub(crate) fn clock(ahead: Span, set_ahead: Arc<AtomicU64>) -> Clock {
     let last = AtomicI64::new(0);
     Clock::reading(move || {
         // Outside of a host, while a crashed one is cleared away, time stands still.

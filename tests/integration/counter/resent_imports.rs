@@ -49,8 +49,8 @@ impl Imports {
     }
 
     /// A digit imports the file of that number. `f` undoes the first import, and `l` the last. `e` closes
-    /// the case as an error, `d` disputes it, `c` checks it, `m` moves it to an identity number, and `p` only
-    /// previews an undo. Returns what the checks, the undos and their previews have answered.
+    /// the case as an error, `d` disputes it, `m` moves it to an identity number, and `p` only
+    /// previews an undo. Returns what the undos and their previews have answered.
     async fn run(&mut self, node: &Node, steps: &str) -> Vec<String> {
         let (who, passport, mut answers) = (self.who, self.passport(), Vec::new());
         let ask = |command: &str| {
@@ -68,7 +68,6 @@ impl Imports {
                     answers.push(format!("kept: {kept}"));
                 }
                 'e' => ask(&format!("close --case-ref L-{who} --cause ERROR")),
-                'c' => answers.push(self.check(node).await),
                 'd' => ask("dispute"),
                 'm' => {
                     let row = format!("L-{who},{passport},{},{},CURRENT", person(who), DAYS[5]);
@@ -129,41 +128,15 @@ impl Imports {
 }
 
 /// Each history has steps before the backup, lost steps, and new ones before and after the acknowledgement.
-/// The same steps without a restore give the expected result.
+/// The same steps without a restore give the expected result. These histories test that the importer sends
+/// rows which the counter already has; `crates/node/tests/simulated` has many more.
 #[tokio::test(flavor = "multi_thread")]
-async fn resent_imports_are_undone_as_if_nothing_had_been_lost() {
+async fn files_that_are_imported_again_are_undone_as_if_nothing_had_been_lost() {
     use v1::ActivityKind::{Applied, Granted};
     let histories = [
         (Granted, ["m", "mf", "", ""]),
-        (Applied, ["", "1d", "pl", ""]),
-        (Applied, ["", "1l1d", "", "pl"]),
         (Applied, ["", "1l1d", "2pf", ""]),
-        (Applied, ["", "1d", "e", ""]),
-        (Applied, ["1", "1d", "pf", ""]),
-        (Applied, ["", "1d", "e2", "l"]),
-        (Applied, ["1", "2d", "lpf", ""]),
-        (Applied, ["", "1e1d", "", ""]),
-        (Applied, ["", "1d", "l1", ""]),
-        (Applied, ["", "1e1", "ec", "c"]),
-        (Applied, ["", "1e1", "e2c", "lc"]),
-        (Applied, ["", "1e1d", "c", "l"]),
-        (Applied, ["", "1", "lc", "c"]),
-        (Applied, ["1", "1f", "c", "c"]),
-        (Applied, ["", "1e", "", ""]),
-        (Applied, ["1", "1f", "", ""]),
-        (Granted, ["1", "1f", "", ""]),
-        (Granted, ["1e", "1f", "", ""]),
-        (Granted, ["", "1e1m", "", "fl"]),
-        (Granted, ["", "1m", "lpf", ""]),
-        (Granted, ["", "11f2d", "", ""]),
-        (Granted, ["", "1l12fd", "", ""]),
-        (Granted, ["", "1l1d", "2pf", ""]),
-        (Granted, ["", "1l1", "pl", ""]),
-        (Granted, ["", "1e1f", "", ""]),
-        (Granted, ["", "1m", "", "lpl"]),
         (Granted, ["", "1m", "fl", ""]),
-        (Granted, ["", "1ml", "", "l"]),
-        (Granted, ["", "12m", "f", "l"]),
     ];
     let mut results = Vec::new();
     for is_restored in [false, true] {
@@ -205,9 +178,7 @@ async fn resent_imports_are_undone_as_if_nothing_had_been_lost() {
         }
     }
     let (expected, restored) = results.split_at(histories.len());
-    for outcome in
-        ["Open, disputed: true", "kept: true", "kept: false", "1 removed", "then Unknown"]
-    {
+    for outcome in ["Open, disputed: true", "kept: true", "1 removed", "then Unknown"] {
         assert!(expected.iter().any(|it| it.contains(outcome)), "{outcome}: {expected:#?}");
     }
     let wrong: Vec<_> =

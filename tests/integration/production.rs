@@ -105,7 +105,8 @@ fn mistakes_while_founding_name_their_cause() {
     expect_exit(at, "init --member acme --address 127.0.0.1:7100", 0, "");
     expect_exit(at, "join --dir acme", 3, "save the consortium's charter there");
     expect_exit(at, "key generate --pepper pepper", 0, "");
-    fs::write(at.join("policy"), interlock(at, "policy show fast").stdout).expect("it is writable");
+    let policy = interlock(at, "policy show cautious").stdout;
+    fs::write(at.join("policy"), policy).expect("it is writable");
     let init = "charter init --name north --policy policy --pepper pepper --out charter";
     let wrong_file = format!("{init} --member-file pepper");
     expect_exit(at, &wrong_file, 3, "pepper:1: expected the .member file");

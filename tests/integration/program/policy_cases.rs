@@ -9,6 +9,7 @@ use crate::program::terminal::{terminal, typing};
 
 const CONFIG: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config");
 const SAMPLES: [&str; 3] = ["policy.toml", "policy-reviewed.toml", "policy-fast.toml"];
+const CAUTIOUS: &str = "policy-cautious.toml";
 
 fn config(name: &str) -> String {
     format!("{CONFIG}/{name}")
@@ -25,9 +26,22 @@ fn the_samples_are_sound_and_pass_their_cases() {
 }
 
 #[test]
+fn the_cautious_sample_fails_only_the_case_that_it_names() {
+    let policy = config(CAUTIOUS);
+    run(&["policy", "check", "--deny-warnings", &policy]).ended(0);
+    let cases = fs::read_to_string(config("cases.jsonl")).expect("it is shipped");
+    let (before, after) = cases.split_once("three loans, two of them paid back").expect("a case");
+    let after = after.replacen(r#""at_most": "OBSERVE""#, r#""at_least": "REVIEW""#, 1);
+    let file = tempfile::NamedTempFile::new().expect("a temporary file");
+    fs::write(&file, format!("{before}three recent loans{after}")).expect("written");
+    run(&["policy", "test", "--policy", &policy, &file.path().display().to_string()]).ended(0);
+}
+
+#[test]
 fn the_samples_are_in_the_program() {
     let listed = run(&["policy", "show"]);
-    for (name, sample) in ["automatic", "reviewed", "fast"].into_iter().zip(SAMPLES) {
+    let files = SAMPLES.into_iter().chain([CAUTIOUS]);
+    for (name, sample) in ["automatic", "reviewed", "fast", "cautious"].into_iter().zip(files) {
         assert!(listed.ended(0).contains(&format!("\n{name} ")), "{listed:?}");
         let file = fs::read_to_string(config(sample)).expect("it is shipped");
         assert_eq!(run(&["policy", "show", name]).ended(0), file);

@@ -214,7 +214,7 @@ fn write_founding_steps(
     writeln!(f, "\nif you are the founder, collect every member's file, and run:")?;
     writeln!(f, "  {program} key generate --pepper {pepper}")?;
     writeln!(f, "  {program} counter key --out {counter_key}")?;
-    writeln!(f, "  interlock policy show fast >policy.toml")?;
+    writeln!(f, "  interlock policy show cautious >policy.toml")?;
     writeln!(
         f,
         "  {program} charter init --name NAME --policy policy.toml --pepper {pepper} --counter-key {counter_key} --out {charter} --member-file FILE..."

@@ -28,6 +28,8 @@ pub(in crate::commands) enum Sample {
     Reviewed,
     /// like automatic, but asks for proof sooner when someone borrows from several lenders in a day
     Fast,
+    /// like fast, but asks for proof after running loans from three lenders within 30 days
+    Cautious,
 }
 
 #[derive(Debug, Serialize)]
@@ -44,6 +46,7 @@ impl Sample {
             Self::Automatic => include_str!("../../../../../../node-config/policy.toml"),
             Self::Reviewed => include_str!("../../../../../../node-config/policy-reviewed.toml"),
             Self::Fast => include_str!("../../../../../../node-config/policy-fast.toml"),
+            Self::Cautious => include_str!("../../../../../../node-config/policy-cautious.toml"),
         }
     }
 

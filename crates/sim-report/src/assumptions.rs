@@ -67,6 +67,13 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
         main.extend(scenario.has_applications().then(|| msg!(sim_assumed_offers, paid)));
     }
     main.extend(scenario.has_applications().then(|| msg!(sim_assumed_no_scoring)));
+    if scenario.applicants.iter().any(|group| group.line.is_some()) {
+        main.push(if scenario.platforms.checks_drawdowns {
+            msg!(sim_assumed_drawdown_check)
+        } else {
+            msg!(sim_assumed_no_drawdown_check)
+        });
+    }
     if causes(scenario).filter_map(|it| it.draws).any(|it| it.at == DrawsAt::Platforms) {
         main.push(msg!(sim_assumed_draws_anywhere));
     }
@@ -271,6 +278,14 @@ fn applications(group: &Applicants) -> Message {
         (group.marketplace_ppm > 0)
             .then(|| msg!(sim_assumed_marketplace, share = percent(group.marketplace_ppm))),
         group.takes.map(|it| msg!(sim_assumed_takes, offers = numbers(it))),
+        group.line.map(|line| {
+            msg!(
+                sim_assumed_line,
+                times = numbers(line.drawdowns),
+                amount = numbers(line.amount),
+                after = spread(line.after),
+            )
+        }),
     ])
 }
 

@@ -5,7 +5,7 @@ use interlock_record::{Span, Time};
 
 use super::draw::{Stream, dice, happens};
 use super::plan::different_lenders;
-use super::scenario::{Applicants, Repayment, Scenario};
+use super::scenario::{Applicants, Numbers, Repayment, Scenario};
 use interlock_trials::dice::Dice;
 
 /// Somebody who asks for money.
@@ -14,7 +14,7 @@ pub(super) struct Applicant {
     pub borrower: u32,
     /// The index of its group, or of the cause for which it applies.
     pub group: usize,
-    /// What it asks, in order of time.
+    /// Its applications and drawdowns, in order of time.
     pub applications: Vec<Application>,
     /// Whether it reaches all its lenders through one marketplace, which tells them so.
     pub is_one_journey: bool,
@@ -27,6 +27,7 @@ pub(super) struct Applicant {
 /// One lender is asked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Application {
+    pub kind: RequestKind,
     pub at: Time,
     pub platform: u32,
     pub amount: u64,
@@ -38,7 +39,21 @@ pub(super) struct Application {
     pub rank: u64,
 }
 
+/// What a lender is asked for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum RequestKind {
+    NewLoan,
+    /// Money from an existing credit line. No activity rule counts it as an application.
+    Drawdown,
+}
+
 impl Applicant {
+    /// The indexes of its applications, without the drawdowns.
+    pub(super) fn new_loans(&self) -> impl Iterator<Item = usize> {
+        let indexes = 0..self.applications.len();
+        indexes.filter(|index| self.applications[*index].kind == RequestKind::NewLoan)
+    }
+
     /// One of the scenario's people.
     pub(super) fn of(scenario: &Scenario, seed: u64, borrower: u32) -> Option<Self> {
         let mut in_group = borrower;
@@ -72,31 +87,45 @@ impl Applicant {
         let is_one_journey = happens(&mut dice, group.marketplace_ppm);
         let begins = start.plus(group.onset.draw(&mut dice));
         let within = group.within.draw(&mut dice);
-        let lenders = different_lenders(&scenario.platforms, asked, &mut dice);
-        let mut applications: Vec<Application> = (0u64..)
-            .zip(lenders)
-            .map(|(number, platform)| {
-                let after = match number {
-                    0 => Span::ZERO,
-                    1 => within,
-                    _ => part_of(within, &mut dice),
-                };
-                let gossip = scenario.delays.of(platform).gossip;
-                let review = &scenario.review;
-                let refused_ppm = match repays_after {
-                    None => scenario.proof_stops_ppm(),
-                    Some(_) => review.confirms_false_ppm,
-                };
-                Application {
-                    at: begins.plus(after),
-                    platform,
-                    amount: group.amount.draw(&mut dice),
-                    gossip: (gossip.draw(&mut dice), gossip.draw(&mut dice)),
-                    review: (review.after.draw(&mut dice), happens(&mut dice, refused_ppm)),
-                    rank: dice.next(),
-                }
-            })
-            .collect();
+        // The last lender holds the credit line, and gets an application only if all lenders do.
+        let needed = (asked + u64::from(group.line.is_some())).min(scenario.platforms.count.into());
+        let lenders = different_lenders(&scenario.platforms, needed, &mut dice);
+        let refused_ppm = match repays_after {
+            None => scenario.proof_stops_ppm(),
+            Some(_) => scenario.review.confirms_false_ppm,
+        };
+        let request = |platform, after, amount: Numbers, dice: &mut Dice| {
+            let gossip = scenario.delays.of(platform).gossip;
+            Application {
+                kind: RequestKind::NewLoan,
+                at: begins.plus(after),
+                platform,
+                amount: amount.draw(dice),
+                gossip: (gossip.draw(dice), gossip.draw(dice)),
+                review: (scenario.review.after.draw(dice), happens(dice, refused_ppm)),
+                rank: dice.next(),
+            }
+        };
+        let mut applications = Vec::new();
+        for (number, &platform) in (0..asked).zip(&lenders) {
+            let after = match number {
+                0 => Span::ZERO,
+                1 => within,
+                _ => part_of(within, &mut dice),
+            };
+            applications.push(request(platform, after, group.amount, &mut dice));
+        }
+        if let Some(line) = group.line
+            && let Some(&platform) = lenders.last()
+        {
+            // Trying again does not change the result of a request for proof.
+            let review = (scenario.review.after.draw(&mut dice), happens(&mut dice, refused_ppm));
+            for _ in 0..line.drawdowns.draw(&mut dice) {
+                let after = line.after.draw(&mut dice);
+                let drawn = request(platform, after, line.amount, &mut dice);
+                applications.push(Application { kind: RequestKind::Drawdown, review, ..drawn });
+            }
+        }
         applications.sort_by_key(|application| application.at);
         let takes = usize::try_from(takes).unwrap_or(usize::MAX);
         Self { borrower, group: number, applications, is_one_journey, takes, repays_after }

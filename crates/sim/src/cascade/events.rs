@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use interlock_record::{Statement, Time};
 
-use super::applications::Applicant;
+use super::applications::{Applicant, RequestKind};
 use super::lending::Course;
 use super::plan::{Act, Plan, Rightness, place};
 use super::stories::{LockOrigin, Stories};
@@ -84,8 +84,12 @@ impl Log {
         for (asked, answer) in applicant.applications.iter().zip(&course.answers) {
             let platform = world.members[asked.platform as usize];
             let (at, amount, measure) = (asked.at, asked.amount, answer.measure);
+            let what = match asked.kind {
+                RequestKind::NewLoan => "applies",
+                RequestKind::Drawdown => "requests_drawdown",
+            };
             lines.push((at, format!(
-                r#"{{"time":"{at}","borrower":{borrower},"what":"applies","group":"{group}","platform":"{platform}","amount":{amount},"measure":"{measure}"}}"#
+                r#"{{"time":"{at}","borrower":{borrower},"what":"{what}","group":"{group}","platform":"{platform}","amount":{amount},"measure":"{measure}"}}"#
             )));
             let (at, offer) = (answer.at, answer.offer);
             lines.push((at, format!(

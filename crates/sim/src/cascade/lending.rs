@@ -1,5 +1,5 @@
 //! What lenders answer people who ask for money. The engine decides on each application at once, with
-//! the application counted, as a node does that is asked to check it.
+//! the application counted, as a node does that is asked to check it. A drawdown check counts nothing.
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
@@ -9,7 +9,7 @@ use interlock_engine::evidence::{Activity, assemble};
 use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{ActivityKind, IdType, Measure, Position, Span, Time};
 
-use super::applications::{Applicant, Application};
+use super::applications::{Applicant, Application, RequestKind};
 use super::enforcement::{measure_at, without_person};
 use super::live::own_changes;
 use super::plan::{Act, FEED};
@@ -128,7 +128,7 @@ impl Course {
                 .collect(),
             seen: Vec::with_capacity(2 * count),
             answers: vec![None; count],
-            open: count,
+            open: applicant.new_loans().count(),
             compared: VecDeque::new(),
             wanted: applicant.takes,
             loans: Vec::new(),
@@ -173,11 +173,20 @@ impl Lending<'_> {
         self.queue.push(Reverse((at, event)));
     }
 
-    /// A lender is asked, records the application and decides.
+    /// A lender is asked, records the request if it is an application, and decides.
     fn applies(&mut self, index: usize, now: Time) -> Answer {
-        let Application { platform, amount, gossip, .. } = self.applicant.applications[index];
-        self.see(platform, ActivityKind::Applied, now, gossip.0);
-        let measure = self.decides(platform, now);
+        let Application { kind, platform, amount, gossip, .. } = self.applicant.applications[index];
+        let measure = match kind {
+            RequestKind::NewLoan => {
+                self.see(platform, ActivityKind::Applied, now, gossip.0);
+                self.decides(platform, now)
+            }
+            RequestKind::Drawdown if self.world.scenario.platforms.checks_drawdowns => {
+                self.decides(platform, now)
+            }
+            // With a counter only checks see activity, and scenarios with credit lines have no flags.
+            RequestKind::Drawdown => Measure::None,
+        };
         let offer = self.world.scenario.payable(measure, amount);
         if self.world.scenario.asks_for_proof(measure) {
             return self.asks(index, measure, offer, now);
@@ -194,13 +203,16 @@ impl Lending<'_> {
 
     /// A lender's answer is there.
     fn answered(&mut self, index: usize, now: Time) {
+        if self.applicant.applications[index].kind == RequestKind::Drawdown {
+            self.then(now, Event::Takes(index));
+            return;
+        }
         self.open -= 1;
-        let all = self.applicant.applications.len();
-        if self.applicant.takes >= all {
+        if self.applicant.takes >= self.applicant.new_loans().count() {
             self.then(now, Event::Takes(index));
         } else if self.open == 0 {
             // Whoever wants fewer loans than it asks for compares the offers once it has them all.
-            let mut offers: Vec<usize> = (0..all).collect();
+            let mut offers: Vec<usize> = self.applicant.new_loans().collect();
             offers.sort_by_key(|index| self.applicant.applications[*index].rank);
             self.compared = offers.into();
             self.then(now, Event::TakesNext);

@@ -50,7 +50,7 @@ impl LoanTally {
     /// What came of one person's applications.
     pub(super) fn of(applicant: &Applicant, alone: &Course, together: &Course) -> Self {
         let mut tally =
-            Self { applications: applicant.applications.len() as u64, ..Self::default() };
+            Self { applications: applicant.new_loans().count() as u64, ..Self::default() };
         if applicant.repays_after.is_none() {
             tally.ring = 1;
             tally.alone = Lost::by(alone);

@@ -18,7 +18,7 @@ use interlock_engine::local::Overlay;
 use interlock_engine::policy::{PeerReceipts, Policy, Schedule};
 use interlock_record::{Measure, MemberId, Span, Time};
 
-pub use applicants::{Applicants, Repayment};
+pub use applicants::{Applicants, CreditLine, Repayment};
 pub use borrowers::{Borrowers, Lenders};
 pub use cause::{
     Cause, Cures, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, Observers, Recalls, Stage,
@@ -119,6 +119,8 @@ pub struct Platforms {
     pub reduced_ppm: u64,
     /// Whether lenders check applicants again when they pay out a loan.
     pub checks_payout: bool,
+    /// Whether lenders check each drawdown on a [`CreditLine`].
+    pub checks_drawdowns: bool,
 }
 
 /// Whose receipts a platform counts.

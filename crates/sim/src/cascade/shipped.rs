@@ -56,6 +56,7 @@ pub const SHIPPED: &[Shipped] = &[
     shipped!("cut-after-repayment", SAMPLE_POLICY),
     shipped!("shared-vendor", SAMPLE_POLICY),
     shipped!("stacking-ring", SAMPLE_POLICY),
+    shipped!("credit-lines", include_str!("../../../../node-config/policy-cautious.toml")),
 ];
 
 impl Shipped {

@@ -33,7 +33,7 @@ fn another_policy_replaces_the_later_ones_too_and_takes_the_settings() {
 
 #[test]
 fn every_policy_meets_the_same_people_and_stays_within_its_reach() {
-    let skipped = ["industry", "loan-stacking", "stacking-ring"];
+    let skipped = ["industry", "loan-stacking", "stacking-ring", "credit-lines"];
     for shipped in SHIPPED.iter().filter(|it| !skipped.contains(&it.name)) {
         let [own, other] = [None, Some(AUTOMATIC)].map(|policy| {
             let scenario = read(shipped.name, "", policy, &["borrowers.count=800"]);

@@ -4,6 +4,7 @@
 
 mod breaker;
 mod comparing;
+mod credit_lines;
 mod evidence;
 mod files;
 mod herds;

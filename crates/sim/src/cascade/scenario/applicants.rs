@@ -15,6 +15,8 @@ use super::{
 const MAX_GROUPS: usize = 64;
 /// The most lenders that one person asks.
 pub(super) const MAX_ASKED: u64 = 64;
+/// The most drawdowns on one credit line.
+const MAX_DRAWDOWNS: u64 = 64;
 /// The most entries of a list of weighted numbers.
 const MAX_WEIGHTED: usize = 64;
 const MAX_WEIGHT: u64 = 1_000_000;
@@ -40,6 +42,19 @@ pub struct Applicants {
     pub takes: Option<Numbers>,
     /// Whether they pay back.
     pub repays: Repayment,
+    /// The credit line that each of them already has.
+    pub line: Option<CreditLine>,
+}
+
+/// A credit line that is too old for any activity rule. Each drawdown is reported as a new loan.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct CreditLine {
+    /// The number of drawdowns.
+    pub drawdowns: Numbers,
+    /// The time from the first application to each drawdown.
+    pub after: Spread,
+    /// The amount of each drawdown.
+    pub amount: Numbers,
 }
 
 /// Whether somebody pays back.
@@ -69,6 +84,12 @@ pub(super) fn applicants(item: &Item<'_>, platforms: u32, horizon: Span) -> Read
                 read.onset.most, read.within.most
             )));
         }
+        if let Some(line) = read.line
+            && read.onset.most.micros().saturating_add(line.after.most.micros()) > horizon.micros()
+        {
+            let message = format!("expected the last drawdown within the horizon of {horizon}");
+            return Err(entry.error(message));
+        }
         groups.push(read);
     }
     if groups.is_empty() {
@@ -81,7 +102,16 @@ fn group(table: &mut Table<'_>, platforms: u32) -> Read<Applicants> {
     let name = name(&table.require("name")?)?;
     let count = small(&table.require("count")?, 0..=MAX_BORROWERS)?;
     let onset = spread(&table.require("onset")?)?;
-    Ok(Applicants { name, count, onset, ..applying(table, platforms)? })
+    let line = table.optional("line", |item| item.table(credit_line))?;
+    Ok(Applicants { name, count, onset, line, ..applying(table, platforms)? })
+}
+
+fn credit_line(table: &mut Table<'_>) -> Read<CreditLine> {
+    Ok(CreditLine {
+        drawdowns: numbers(&table.require("drawdowns")?, 0..=MAX_DRAWDOWNS)?,
+        after: spread(&table.require("after")?)?,
+        amount: numbers(&table.require("amount")?, 1..=MAX_AMOUNT)?,
+    })
 }
 
 /// How people apply, without saying who they are or when they begin.
@@ -99,6 +129,7 @@ pub(super) fn applying(table: &mut Table<'_>, platforms: u32) -> Read<Applicants
         amount: numbers(&table.require("amount")?, 1..=MAX_AMOUNT)?,
         takes: table.optional("takes", |item| numbers(item, 1..=most))?,
         repays: repays(&table.require("repays")?)?,
+        line: None,
     })
 }
 
@@ -153,6 +184,7 @@ pub(super) fn asked_platforms(
         breaker: None,
         reduced_ppm: reduced_ppm.unwrap_or(0),
         checks_payout: table.optional("checks_payout", Item::boolean)?.unwrap_or(false),
+        checks_drawdowns: table.optional("checks_drawdowns", Item::boolean)?.unwrap_or(false),
     })
 }
 

@@ -44,6 +44,7 @@ pub(super) fn platforms(table: &mut Table<'_>, files: &Files<'_>) -> Read<Platfo
         breaker: table.optional("breaker", |item| item.table(breaker))?,
         reduced_ppm: 0,
         checks_payout: false,
+        checks_drawdowns: false,
     })
 }
 

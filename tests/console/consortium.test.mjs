@@ -26,6 +26,12 @@ async function openConsortium(t, withToken = token, options = {}) {
 
 const latestLane = (page) => page.locator(".lane").first();
 const step = (page, text) => latestLane(page).getByRole("listitem").filter({ hasText: text });
+/** The outline of the consortium's measure around each other member. */
+const rings = (page) =>
+  page.locator("body").evaluate((body) => {
+    const dashes = (ring) => body.ownerDocument.defaultView.getComputedStyle(ring).strokeDasharray;
+    return Array.from(body.querySelectorAll(".map .ring"), (ring) => (dashes(ring) === "none" ? "solid" : "dashed"));
+  });
 
 test("a lock appears and is lifted without reloading", async (t) => {
   const page = await openConsortium(t);
@@ -33,6 +39,7 @@ test("a lock appears and is lifted without reloading", async (t) => {
   page.on("framenavigated", () => assert.fail("the page was reloaded"));
   const link = page.getByRole("link", { name: "Policy" });
   await link.focus();
+  assert.deepEqual(await rings(page), []);
 
   await bolt.flag(idNumber(1), { severity: "CRITICAL" });
   await step(page, /Flagged\s*Bolt Finance/).waitFor();
@@ -40,14 +47,20 @@ test("a lock appears and is lifted without reloading", async (t) => {
   await step(page, /Corroborated\s*Cedar Loans/).waitFor();
   await step(page, /Locked\s*announced .*in force \d/).waitFor();
   await page.locator(".map .hub").getByText("Locked").waitFor();
+  await page.getByText("Decided for all members: Locked").waitFor();
+  assert.equal(await page.locator('.map .member [href="#icon-lock"]').count(), 3);
+  assert.deepEqual(await rings(page), ["dashed", "dashed", "dashed"]);
   assert.equal(await page.locator("#cascade").getByText("Receipt", { exact: true }).count(), 0);
   await bolt.call("Platform/ReportReceipt", { subject: subject(idNumber(1)), measure: "MEASURE_LOCK" });
   await step(page, /Receipt\s*Bolt Finance/).waitFor();
+  assert.deepEqual(await rings(page), ["solid", "dashed", "dashed"]);
 
   await cedar.call("Platform/Withdraw", { statement: second, cause: "WITHDRAW_CAUSE_ERROR" });
   await step(page, /Withdrawn\s*Cedar Loans/).waitFor();
   await step(page, /Lock lifted\s*Reduced limit/).waitFor();
   await page.locator(".map .hub").getByText("Reduced limit").waitFor();
+  await page.getByText("Decided for all members: Reduced limit").waitFor();
+  assert.deepEqual(await rings(page), ["dashed", "dashed", "dashed"], "the receipt was for the lock");
   await page.locator(".members tr", { hasText: "Cedar Loans" }).getByText("1 (100%)").waitFor();
 
   assert.ok(await link.evaluate((element) => element.matches(":focus")), "an update took the focus");
@@ -62,6 +75,7 @@ test("a new session sees the last steps, but not where somebody applied", async 
   await acme.call("Activities/RecordActivity", { activities: [activity] });
   const page = await openConsortium(t, token, { language: "zh", javaScriptEnabled: false });
   assert.equal(await step(page, "解除锁定").count(), 1);
+  assert.match(await page.locator(".map figcaption").innerText(), /适用于全体成员.*尚未确认执行/s);
   assert.equal(await page.locator(".lane").count(), 1);
 });
 

@@ -17,6 +17,9 @@ ui_cascade_paused = Not updating
 ui_cascade_format_clock = %H:%M:%S
 ui_cascade_map = Map of the members around this node. The table of members gives their connections.
 ui_cascade_map_of = Who reported on borrower { $label }
+ui_cascade_in_force = Decided for all members:
+ui_cascade_ring_unconfirmed = Enforcement not confirmed
+ui_cascade_ring_receipt = Has since reported what it enforces
 ui_cascade_map_note = What other members enforce is known only from their receipts.
 ui_cascade_map_more =
     { $count ->

@@ -37,8 +37,20 @@ pub(super) struct Lane {
     pub is_partial: bool,
     /// What this member enforces, if an entry has said so.
     pub enforced: Option<Measure>,
+    /// The consortium's measure, unless it is NONE or no entry has given it.
+    pub in_force: Option<InForce>,
     /// The number of its latest entry.
     latest: u64,
+}
+
+/// A measure of the consortium that has taken effect.
+#[derive(Debug, Clone)]
+pub(super) struct InForce {
+    pub measure: Measure,
+    /// The number of the entry with which it took effect.
+    pub number: u64,
+    /// The members that have sent a receipt since. The journal does not give a receipt's measure.
+    pub receipts: BTreeSet<String>,
 }
 
 #[derive(Debug, Clone)]
@@ -177,6 +189,11 @@ impl Lane {
     fn accept(&mut self, kind: StatementKind, accepted: AcceptedView) -> StepKind {
         self.is_partial |= self.steps.is_empty() && kind != StatementKind::Flag;
         let AcceptedView { statement: id, record, .. } = accepted;
+        if kind == StatementKind::Receipt
+            && let Some(in_force) = &mut self.in_force
+        {
+            in_force.receipts.extend(record.member().map(str::to_owned));
+        }
         StepKind::Statement(Statement { kind, corroborates: false, is_held: false, record, id })
     }
 
@@ -201,6 +218,8 @@ impl Lane {
     /// Completes the step that announced the measure, or returns a new one.
     fn take_effect(&mut self, change: &MeasureChangeView) -> Option<StepKind> {
         let MeasureChangeView { from, to, at, .. } = *change;
+        let in_force = InForce { measure: to, number: self.latest, receipts: BTreeSet::new() };
+        self.in_force = (to > Measure::None).then_some(in_force);
         for step in self.steps.iter_mut().rev() {
             match &mut step.kind {
                 StepKind::Decision(decision) if decision.effective.is_some() => break,

@@ -132,7 +132,7 @@ impl StepView {
                     lines.insert(0, msg!(ui_cascade_now, measure));
                     ("unlock", Some(to), eased_title(from, to), lines)
                 } else {
-                    (if to >= Measure::Lock { "lock" } else { "measure" }, Some(to), measure, lines)
+                    (measure_icon(to), Some(to), measure, lines)
                 }
             }
             StepKind::Revised(to) => {
@@ -162,6 +162,11 @@ pub(super) const fn icon(kind: StatementKind) -> &'static str {
         StatementKind::Dispute | StatementKind::Resolve => "dispute",
         StatementKind::Cure | StatementKind::Receipt => "check",
     }
+}
+
+/// A symbol in `consortium/page.html`.
+pub(super) fn measure_icon(measure: Measure) -> &'static str {
+    if measure >= Measure::Lock { "lock" } else { "measure" }
 }
 
 pub(super) fn statement_title(statement: &Statement) -> Message {

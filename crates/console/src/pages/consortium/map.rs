@@ -8,7 +8,7 @@ use interlock_record::Measure;
 use unicode_width::UnicodeWidthChar as _;
 
 use super::cascade::Lane;
-use super::live::{icon, statement_title};
+use super::live::{icon, measure_icon, statement_title};
 use super::members::Link;
 use crate::staff::Staff;
 
@@ -30,6 +30,15 @@ pub(super) struct Map {
     pub borrower: Option<u64>,
     /// What this member enforces on that borrower.
     pub enforced: Option<Measure>,
+    pub ring: Option<Ring>,
+}
+
+/// The consortium's measure on the borrower, which is drawn around every member.
+pub(super) struct Ring {
+    /// Changes with the measure, so that the page highlights it again.
+    pub number: u64,
+    pub measure: Measure,
+    pub icon: &'static str,
 }
 
 pub(super) struct Place {
@@ -40,6 +49,8 @@ pub(super) struct Place {
     pub name: String,
     pub initial: String,
     pub link: Link,
+    /// Whether it has sent a receipt since the consortium's measure took effect.
+    pub has_receipt: bool,
     pub said: Option<Said>,
 }
 
@@ -66,12 +77,15 @@ impl Map {
         members.truncate(MAX_MEMBERS);
         members.sort_by_key(|(peer, ..)| &peer.member);
         let count = members.len();
+        let in_force = lane.and_then(|lane| lane.in_force.as_ref());
         let place = |(index, (peer, link, said)): (usize, (&PeerView, Link, Option<Said>))| {
             let ((x, y), name) = (position(index, count), staff.member_name(&peer.member));
-            let above = if said.is_some() || link != Link::Connected { -43 } else { -28 };
+            let above = if said.is_some() || link != Link::Connected { -52 } else { -37 };
             let initial = name.chars().take(1).flat_map(char::to_uppercase).collect();
             let name = shortened(name, NAME_COLUMNS.0);
-            Place { x, y, text_y: if y < -60 { above } else { 36 }, name, initial, link, said }
+            let text_y = if y < -60 { above } else { 44 };
+            let has_receipt = in_force.is_some_and(|it| it.receipts.contains(&peer.member));
+            Place { x, y, text_y, name, initial, link, has_receipt, said }
         };
         Self {
             name: shortened(&staff.source.member_name, NAME_COLUMNS.1),
@@ -80,6 +94,11 @@ impl Map {
             said: said(&staff.source.member),
             borrower: lane.map(|lane| lane.label),
             enforced: lane.and_then(|lane| lane.enforced),
+            ring: in_force.map(|it| Ring {
+                number: it.number,
+                measure: it.measure,
+                icon: measure_icon(it.measure),
+            }),
         }
     }
 }

@@ -76,6 +76,25 @@ fn each_measure_is_one_step_from_announcement_to_effect() {
 }
 
 #[test]
+fn the_measure_in_force_ignores_announcements_local_actions_and_earlier_receipts() {
+    let in_force = |journal: &mut Journal| {
+        journal.0.latest(1).remove(0).in_force.map(|it| (it.measure, it.receipts.len()))
+    };
+    let mut journal = Journal::new();
+    journal.add(JournalEventView::Announced(change(Nothing, Lock, &[])));
+    assert_eq!(in_force(&mut journal), None);
+    journal.add(JournalEventView::Effective(change(Nothing, Lock, &[])));
+    journal.apply(Nothing, "OVERRIDDEN");
+    journal.accept(StatementKind::Receipt, "bolt", Some("p"));
+    (0..MAX_STEPS).for_each(|_| journal.flag("acme"));
+    assert_eq!(in_force(&mut journal), Some((Lock, 1)));
+    journal.add(JournalEventView::Effective(change(Lock, ReduceLimit, &[])));
+    assert_eq!(in_force(&mut journal), Some((ReduceLimit, 0)));
+    journal.add(JournalEventView::Effective(change(ReduceLimit, Nothing, &[])));
+    assert_eq!(in_force(&mut journal), None);
+}
+
+#[test]
 fn an_affiliate_or_a_flag_that_does_not_count_corroborates_nothing() {
     let mut journal = Journal::new();
     for member in ["acme", "acme-cash", "bolt"] {

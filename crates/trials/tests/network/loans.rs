@@ -387,3 +387,16 @@ fn rows_expire_and_stale_reports_do_not_return() {
     assert_eq!(count(&lender, LOANS), 1);
     assert_eq!(lender.report(overdue(95, 9)).caveat, Some(LoanCaveat::TooOld));
 }
+
+#[test]
+fn a_loan_that_is_too_old_to_count_warns_once_for_each_grant_date() {
+    let mut lender = Lender::new(3);
+    lender.now = day(30);
+    for (on, age_days, warns) in
+        [(1, 1_200, true), (1, 1_200, true), (2, 1_200, false), (3, 1_300, true), (4, 1_300, false)]
+    {
+        let mut old = report(Current, on);
+        old.state.granted_at = Some(day(0).minus(Span::from_days(age_days)).micros());
+        assert_eq!(lender.report(old).caveat, warns.then_some(LoanCaveat::NotCounted), "day {on}");
+    }
+}

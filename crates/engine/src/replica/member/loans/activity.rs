@@ -5,7 +5,7 @@ use interlock_record::{
 };
 
 use crate::evidence;
-use crate::ledger::rows::LoanStatus;
+use crate::ledger::rows::{LoanRow, LoanStatus};
 use crate::replica::evidence::known::{History, KnownFlag, TagHistory};
 use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::merge::time;
@@ -50,6 +50,15 @@ pub(super) fn is_disproved(history: &History<'_>, activity: &evidence::Activity)
     })
 }
 
+/// Whether the previous report got the warning that the loan was granted too long ago to count.
+fn was_already_too_old(row: &LoanRow) -> bool {
+    let Some(previous) = &row.previous else { return false };
+    let kept = activity_kept(ActivityKind::Granted);
+    !previous.status().has_ended()
+        && previous.granted_at == row.latest.granted_at
+        && previous.granted_at.is_some_and(|at| time(at).plus(kept) <= time(previous.as_of))
+}
+
 impl<'a> Derivation<'a> {
     pub(super) fn follow_activity(&mut self) {
         let (history, row, mut known) = (self.history, &self.loan.row, self.grants());
@@ -87,9 +96,9 @@ impl<'a> Derivation<'a> {
             _ => {
                 let new = self.activity(requested, known.last().copied()).filter(|_| !is_disproved);
                 let Some(new) = new else {
-                    let caveat =
-                        row.latest.granted_at.and(requested).map(|_| LoanCaveat::NotCounted);
-                    self.derived.caveat = self.derived.caveat.or(caveat);
+                    if row.latest.granted_at.and(requested).is_some() && !was_already_too_old(row) {
+                        self.derived.caveat.get_or_insert(LoanCaveat::NotCounted);
+                    }
                     return;
                 };
                 self.derived.statements.push(Statement::Activity(new));

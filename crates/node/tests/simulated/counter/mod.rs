@@ -7,7 +7,6 @@ mod cases;
 mod entries;
 mod imports;
 mod lender;
-mod limits;
 mod model;
 mod plan;
 mod replays;

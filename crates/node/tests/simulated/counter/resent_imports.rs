@@ -21,7 +21,7 @@ const DESTROYS_WITHIN: Duration = Duration::from_secs(10);
 /// A digit imports the file of that number. `f` undoes the first import, and `l` the last. `e` closes
 /// the case as an error, `d` disputes it, `c` checks it, `m` moves it to an identity number, and `p` only
 /// previews an undo.
-const HISTORIES: [(ActivityKind, [&str; 4]); 30] = [
+const HISTORIES: [(ActivityKind, [&str; 4]); 31] = [
     (Granted, ["m", "mf", "", ""]),
     (Applied, ["", "1d", "pl", ""]),
     (Applied, ["", "1l1d", "", "pl"]),
@@ -42,6 +42,7 @@ const HISTORIES: [(ActivityKind, [&str; 4]); 30] = [
     (Granted, ["1", "1f", "", ""]),
     (Granted, ["1e", "1f", "", ""]),
     (Granted, ["", "1e1m", "", "fl"]),
+    (Granted, ["", "1e", "1mpf", ""]),
     (Granted, ["", "1m", "lpf", ""]),
     (Granted, ["", "11f2d", "", ""]),
     (Granted, ["", "1l12fd", "", ""]),

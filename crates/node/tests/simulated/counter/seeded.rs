@@ -1,5 +1,5 @@
 //! Runs a seed's histories with and without its fault. Once the fault has ended, the same must count.
-//! `limits` has the exceptions. The run without the fault must also agree with its previews and with the model.
+//! The run without the fault must also agree with its previews and with the model.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -9,10 +9,9 @@ use interlock_wire::v1;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::loans_client::LoansClient;
 
-use super::cases::{Case, Write};
+use super::cases::{Case, Step, Write};
 use super::entries::{Facts, Pseudonyms, running};
 use super::lender::{Lender, Round, next_round};
-use super::limits::is_known_limit;
 use super::model;
 use super::plan::{Fault, Plan, ROUNDS, Schedule};
 use super::world::{Event, World, call};
@@ -157,7 +156,6 @@ fn problems(plan: &Plan) -> Vec<String> {
             }
             if let Some(actual) = actual.rounds.get(round).map(|it| &it[index])
                 && actual != facts
-                && !is_known_limit(plan.schedule, steps)
             {
                 problems
                     .push(format!("{number} {steps:?}: {facts:?}, but {actual:?} after the fault"));
@@ -185,6 +183,43 @@ fn seeds(seeds: Range<u64>) {
 #[test]
 fn one_fault_changes_no_count() {
     seeds(crate::requested_seeds().unwrap_or(0..2));
+}
+
+/// Three steps are lost, and two more precede the acknowledgement.
+fn assert_survives_restore(first_steps: [Step; 5]) {
+    let mut plan = Plan::draw(0);
+    plan.schedule = Schedule {
+        fault: Fault::NodeRestore,
+        backup_round: 0,
+        fault_round: 3,
+        last_round: 4,
+        ..plan.schedule
+    };
+    let mut steps = [Step::Idle; ROUNDS];
+    steps[..5].copy_from_slice(&first_steps);
+    plan.histories = vec![(v1::ActivityKind::Granted, steps)];
+    assert_eq!(problems(&plan), Vec::<String>::new());
+}
+
+const CURRENT: Step = Step::Report(v1::LoanStatus::Current);
+const CORRECTED: Step = Step::Correct(v1::LoanStatus::Current);
+const VOIDED: Step = Step::Report(v1::LoanStatus::ReportedInError);
+const REPAID: Step = Step::Close(v1::WithdrawCause::Repaid);
+
+#[test]
+fn a_correction_resumes_a_loan_whose_close_was_resent() {
+    assert_survives_restore([Step::Idle, CURRENT, REPAID, Step::SwapBorrower, Step::SwapBorrower]);
+}
+
+#[test]
+fn a_loan_that_is_repaid_while_its_correction_waits_counts_as_granted() {
+    assert_survives_restore([Step::Idle, CURRENT, VOIDED, CORRECTED, REPAID]);
+}
+
+#[test]
+fn settling_a_voided_loan_does_not_restore_its_resent_recording() {
+    let settled = Step::Report(v1::LoanStatus::Settled);
+    assert_survives_restore([Step::Idle, Step::Record, VOIDED, settled, Step::Idle]);
 }
 
 mod ci {

@@ -128,6 +128,8 @@ pub(crate) fn defer(
     {
         // The time of a resent close is unknown, so it covers only the reports that came before it.
         counted.closed_at = counted.closed_at.max(Some(row.latest.as_of));
+        // The node knows of the close again, so a later correction may resume the loan.
+        counted.closed_until = counted.closed_until.max(Some(work.now.micros()));
         work.draft.put(key, &row);
     }
     append(QueuedWrite::Update(item), work)?;
@@ -240,7 +242,12 @@ impl QueuedItem {
                 let row = row::<LoanRow>(ledger, &loan.key)?.unwrap_or_default();
                 // The loan is sent in its final state, which may be no correction, and may name a former borrower again.
                 loan.is_correction &= row.reported_at <= self.queued_at;
-                loan.former.retain(|tag| row.identifiers.iter().all(|it| !it.tags.contains(tag)));
+                // The end of an unshared loan restores no entry, so a retraction before it still applies.
+                let state = row.counted();
+                if state.granted_at.is_some() || state.end.is_none() {
+                    loan.former
+                        .retain(|tag| row.identifiers.iter().all(|it| !it.tags.contains(tag)));
+                }
             }
             _ => {}
         }

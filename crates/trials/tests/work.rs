@@ -237,3 +237,22 @@ fn a_customer_with_two_identifiers() {
         Work { reads: 5, writes: 3, decisions: 0, allocations: 30 },
     );
 }
+
+#[test]
+fn the_daily_scan_searches_for_the_checks_of_new_loans_only() {
+    let mut ledger = CountingLedger::default();
+    let forced = SigningPrecondition::Forced { reason: "a test".to_owned(), last_signed: None };
+    let replica = Replica::open(&ledger, consortium().opening(feed(0, 1), forced));
+    let mut replica = replica.expect("it opens").without_clock_check();
+    let reads_per_loan = [0, 1, 2].map(|night| {
+        let mut count_reads = |input| {
+            let step = replica.step(&ledger, start().plus(Span::from_days(night)), vec![input]);
+            ledger.rows.commit(&step.expect("memory does not fail").changes);
+            ledger.reads.take()
+        };
+        let reads: usize = (0..8).map(|_| count_reads(Input::Tick)).sum();
+        count_reads(reports(ITEMS, night, LoanStatus::Current));
+        reads / ITEMS
+    });
+    assert_eq!(reads_per_loan, [0, 2, 1]);
+}

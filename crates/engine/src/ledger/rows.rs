@@ -53,7 +53,7 @@ pub use local::{
 };
 pub use outbox::{
     CountedLoanRow, CounterWrite, CounterWriteItem, FeedActivityRef, MovedActivity, OutboxItem,
-    OutboxRow,
+    OutboxRow, SentReportRow,
 };
 pub use queued::{QueuedItem, QueuedLoan, QueuedUpdate, QueuedWrite};
 pub(crate) use records::EncodedLogRow;

@@ -407,6 +407,7 @@ impl Replica {
             self.decisions.counts.write(&mut work.draft);
         }
         self.feeds.content.count_closed(&mut work);
+        self.feeds.erasures.rematch(work.rematch);
         self.counters = work.counters;
         self.decisions.revisiting = work.revisits;
         (work.draft.into_changes(), work.effects, work.signed)

@@ -1,7 +1,7 @@
 //! Reads and changes the stored copies of this member's entries. Only the counter can merge two copies,
 //! because the result needs its proof, so the node keeps every copy that no other covers.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{CopyChanges, CopyKey};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, end_of_prefix};
@@ -64,10 +64,18 @@ impl<'a> CopyDraft<'a> {
 
     /// A page of the committed keys that follow `after`. Neither includes the prefix.
     pub(super) fn page(&self, prefix: &[u8], after: &[u8]) -> Result<Vec<Vec<u8>>, LedgerError> {
+        Ok(self.page_with_values(prefix, after)?.into_keys().collect())
+    }
+
+    fn page_with_values(
+        &self,
+        prefix: &[u8],
+        after: &[u8],
+    ) -> Result<BTreeMap<Vec<u8>, Vec<u8>>, LedgerError> {
         let from = [prefix, after, &[0]].concat();
         let rows =
             self.ledger.range(Column::Retention, &from, &end_of_prefix(prefix), MAX_BATCH)?;
-        Ok(rows.into_iter().map(|(key, _)| key[prefix.len()..].to_vec()).collect())
+        Ok(rows.into_iter().map(|(key, value)| (key[prefix.len()..].to_vec(), value)).collect())
     }
 
     /// Adds what the counter has returned, in any order.
@@ -154,10 +162,13 @@ impl<'a> CopyDraft<'a> {
         after: &[u8],
         now: i64,
     ) -> Result<Option<Vec<u8>>, LedgerError> {
-        let mut names = self.page(kind.prefix(), after)?;
+        let page = self.page_with_values(kind.prefix(), after)?;
         let oldest_tombstone = now.saturating_sub(activity_kept(ActivityKind::Granted).micros());
-        for name in &names {
+        for (name, committed) in &page {
             if matches!(kind, CopyKey::Entries) {
+                if is_unexpired(committed, now) {
+                    continue;
+                }
                 let row = self.row(name)?;
                 let expiry = Expiry::new(row.iter().map(|it| &it.0));
                 self.delete(name, row, |it| expiry.of(it) <= now);
@@ -165,7 +176,7 @@ impl<'a> CopyDraft<'a> {
                 self.remove(kind.of(name));
             }
         }
-        Ok(names.pop())
+        Ok(page.into_keys().next_back())
     }
 
     /// A page of entries or tombstones to resend, and its last key, which is empty at the end.
@@ -280,6 +291,14 @@ impl<'a> CopyDraft<'a> {
             self.put(&key, &Copies { entries, tombstones: Vec::new() });
         }
     }
+}
+
+/// Whether an encoded row is intact and has no expired entry, so that it need not be read again.
+fn is_unexpired(row: &[u8], now: i64) -> bool {
+    let Ok(copies) = Copies::decode(row) else { return false };
+    let entries: Vec<_> = copies.entries.iter().filter_map(EntryCopy::read).collect();
+    let expiry = Expiry::new(&entries);
+    entries.iter().all(|it| now < expiry.of(it))
 }
 
 #[cfg(test)]

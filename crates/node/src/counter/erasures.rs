@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use interlock_engine::ledger::rows::{
     AuditRow, CopyChanges, CopyKey, CounterWrite, ErasedLoan, LoanRow, SealedRow,
 };
-use interlock_engine::ledger::{LOANS, Ledger, LedgerError, number_key, row};
+use interlock_engine::ledger::{Column, LOANS, Ledger, LedgerError, number_key, row};
 use interlock_engine::replica::{Input, activity_kept};
 use interlock_record::{ActivityKind, MemberId, StatementId, SubjectTag, unhex};
 use interlock_wire::counter::update::Action;
@@ -37,6 +37,7 @@ impl CopyWriter<'_> {
         self.search_audit_log().await?;
         let finder = self.erasure_finder();
         self.change_erasures(move |draft| {
+            let loans = finder.ever_deleted(loans, draft.ledger)?;
             loans.into_iter().try_for_each(|it| finder.note(&it.0, it.1.into_iter(), draft))
         })
         .await
@@ -117,6 +118,31 @@ pub(super) struct ErasureFinder {
 }
 
 impl ErasureFinder {
+    /// Those of these loans that have an erasure or a tombstone. Few do, so all are looked up in one read.
+    fn ever_deleted(
+        &self,
+        loans: Vec<NamedLoan>,
+        ledger: &dyn Ledger,
+    ) -> Result<Vec<NamedLoan>, LedgerError> {
+        let mut keys = Vec::new();
+        let mut places = Vec::new();
+        for (number, tags) in &loans {
+            let first = keys.len();
+            for id in self.key.ids(self.member, ActivityKind::Granted, number, tags.iter().copied())
+            {
+                keys.extend([CopyKey::Erasure.of(&id), CopyKey::Tombstone.of(&id)]);
+            }
+            places.push(first..keys.len());
+        }
+        let keys: Vec<_> = keys.iter().map(Vec::as_slice).collect();
+        let rows = ledger.get_many(Column::Retention, &keys)?;
+        let found = loans
+            .into_iter()
+            .zip(places)
+            .filter(|(_, at)| rows[at.clone()].iter().any(Option::is_some));
+        Ok(found.map(|(loan, _)| loan).collect())
+    }
+
     /// Adds a loan's erasures to the draft, unless the replica knows them.
     pub(super) fn note(
         &self,

@@ -1,6 +1,7 @@
 //! The node's side of the counter: `keys` hides what is sent, `plan` decides what a call queues, `outbox` sends
 //! it, and this module makes the calls. `services/activities` decides whether any of it is used.
 
+mod applied;
 mod batching;
 mod buffer;
 mod checks;

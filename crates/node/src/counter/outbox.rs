@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use interlock_engine::ledger::rows::{OutboxItem, OutboxRow, QueuedItem};
 use interlock_engine::ledger::{Ledger, LedgerError};
-use interlock_engine::replica::{EvidenceReader, Input, outbox_barrier};
+use interlock_engine::replica::{EvidenceReader, outbox_barrier};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{OutboxPosition, Put, Update};
@@ -175,7 +175,13 @@ impl Counter {
         if last > outbox.sent {
             // Their copies may not have been stored.
             copies.reconcile(ReconcileStage::Copy).await?;
-            copies.writer.commit(Input::SentToCounter(last)).await.map_err(|_| shutting_down())?;
+            let acknowledge = copies.update(move |draft| {
+                // It is unknown which of their loan states the counter has ignored.
+                draft.changes.doubts_all_loans = true;
+                draft.sent = Some(last);
+                Ok(())
+            });
+            acknowledge.await?;
         }
         Ok(())
     }
@@ -184,7 +190,7 @@ impl Counter {
     async fn send_next(self: &Arc<Self>, copies: CopyWriter<'_>) -> Result<bool, Status> {
         let node = copies.node;
         let (last, batch) = self.clone().next_batch(node.clone()).await?;
-        let Some(Batch { puts, undo, unreadable }) = batch else {
+        let Some(Batch { puts, undo, unreadable, expected }) = batch else {
             self.sent.send_modify(|it| *it = Ok(last));
             return Ok(false);
         };
@@ -197,6 +203,9 @@ impl Counter {
                 );
             }
             let set_aside = copies.update(move |draft| {
+                for entry in expected {
+                    entry.verify(draft)?;
+                }
                 draft.changes.unreadable = unreadable;
                 Ok(())
             });

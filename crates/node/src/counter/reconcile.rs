@@ -174,7 +174,9 @@ impl CopyWriter<'_> {
         self.counter.moved_members.send_replace(moved);
         self.copy_changes(changes.unwrap_or_default()).await?;
         let (changed, batches) = ((progress != before).then(|| progress.clone()), stored.batches);
+        let is_first_sync = before == ReconcileProgress::default();
         self.update(move |draft| {
+            draft.changes.doubts_all_loans = is_lost || is_stale || is_first_sync;
             for (key, last) in batches {
                 // Until the cursor has passed a mark, only that mark would show the loss of its commit.
                 if is_lost || is_stale || last <= next.number {

@@ -2,8 +2,8 @@
 
 use interlock_counter_core::validate;
 use interlock_engine::ledger::rows::{
-    FeedActivityRef, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow, QueuedItem, QueuedLoan,
-    QueuedUpdate, QueuedWrite,
+    FeedActivityRef, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow, PackedLoanRow, QueuedItem,
+    QueuedLoan, QueuedUpdate, QueuedWrite,
 };
 use interlock_engine::ledger::{Column, Ledger, LedgerError, row};
 use interlock_engine::replica::{CountedLoan, EvidenceReader};
@@ -16,6 +16,7 @@ use interlock_wire::counter::{
 use interlock_wire::v1;
 use prost::Message as _;
 
+use super::applied::ExpectedEntry;
 use super::buffer::CopyBuffer;
 use super::keys::{CounterKey, sender_of, tags, undo_of};
 
@@ -26,6 +27,7 @@ pub(super) struct Batch {
     pub undo: Option<Undo>,
     /// The numbers of the items that are damaged, or refer to a damaged row.
     pub unreadable: Vec<u64>,
+    pub expected: Vec<ExpectedEntry>,
 }
 
 /// Everything that the calls depend on.
@@ -60,7 +62,7 @@ impl OutboxReader<'_> {
                 batch.undo = Some(undo_of(&import, ledger)?);
                 break;
             }
-            match self.updates(&item) {
+            match self.updates(&item, &mut batch.expected) {
                 Err(LedgerError::Corrupt { .. }) => batch.unreadable.push(last),
                 read => updates.extend(read?),
             }
@@ -73,16 +75,25 @@ impl OutboxReader<'_> {
         Ok((last, (last > outbox.sent).then_some(batch)))
     }
 
-    fn updates(&self, item: &QueuedItem) -> Result<Vec<Update>, LedgerError> {
+    fn updates(
+        &self,
+        item: &QueuedItem,
+        expected: &mut Vec<ExpectedEntry>,
+    ) -> Result<Vec<Update>, LedgerError> {
         let ledger = self.evidence.ledger;
         Ok(match &item.write {
             QueuedWrite::Update(queued) => {
                 Vec::from_iter(update_to_send(queued, item.queued_at, ledger)?)
             }
             QueuedWrite::Loan(queued) => {
-                let Some(row) = row::<LoanRow>(ledger, &queued.key)? else { return Ok(Vec::new()) };
+                let Some(PackedLoanRow(row)) = row::<PackedLoanRow>(ledger, &queued.key)? else {
+                    return Ok(Vec::new());
+                };
                 let mut state = self.loan(&row, queued);
                 self.move_back(&row, queued, &mut state)?;
+                if row.counted.is_some_and(|it| it.sent.is_some()) {
+                    expected.extend(ExpectedEntry::of(&queued.key, &state, self.evidence.now));
+                }
                 vec![update(Vec::new(), Action::Loan(state))]
             }
             QueuedWrite::Disown { number, tags } => self.disown(number, tags),

@@ -14,6 +14,10 @@ pub struct CopyChanges {
     pub purged: Vec<Vec<u8>>,
     /// The keys of the loans to send again.
     pub loans: Vec<Vec<u8>>,
+    /// The keys of the loans whose next report must be sent, because the counter has not applied the last one.
+    pub unapplied_loans: Vec<Vec<u8>>,
+    /// Whether the next report of every loan must be sent.
+    pub doubts_all_loans: bool,
     /// The loans that only a correction may share again.
     pub erased_loans: Vec<ErasedLoan>,
     /// The numbers of the outbox's items that the node has skipped because it cannot read them.

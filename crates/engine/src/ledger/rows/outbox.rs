@@ -17,6 +17,9 @@ pub struct OutboxRow {
     /// Whether the member's feeds may have activity that it has yet to move to the counter.
     #[prost(bool, tag = "9")]
     pub awaits_move: bool,
+    /// The last item that the counter may lack although it was sent, as after a restore.
+    #[prost(uint64, tag = "10")]
+    pub doubted_until: u64,
 }
 
 /// The stored form of a [`QueuedItem`](super::QueuedItem).
@@ -121,6 +124,20 @@ pub struct CountedLoanRow {
     /// Whether its entry was erased, and no correction has shared it since.
     #[prost(bool, tag = "4")]
     pub is_unshared: bool,
+    /// With `renew_every`: the last report that was queued, unless the entry is known to differ from it.
+    #[prost(message, optional, tag = "9")]
+    pub sent: Option<SentReportRow>,
+}
+
+/// A report that was queued for the counter. Release 0.4.0 drops it, so the next report is sent too.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct SentReportRow {
+    /// The number of its item in the outbox.
+    #[prost(uint64, tag = "1")]
+    pub item: u64,
+    /// Its date, µs.
+    #[prost(sint64, tag = "2")]
+    pub as_of: i64,
 }
 
 /// A call's changes of this member's entries at the counter.

@@ -7,4 +7,5 @@ pub(super) mod heads;
 pub(super) mod idempotency;
 pub(super) mod interface;
 pub(super) mod journal;
+pub(super) mod rematch;
 pub(super) mod work;

@@ -12,6 +12,7 @@ use crate::replica::step::interface::{
     BatchLimits, Destruction, Effect, PublishRefused, Published, SignedHead,
 };
 use crate::replica::step::journal::{self, JournalEvent};
+use crate::replica::step::rematch::ChangedTags;
 
 /// A statement whose content this step has destroyed.
 pub(crate) struct ErasedStatement {
@@ -64,6 +65,8 @@ pub(crate) struct Work<'a> {
     pub uses_counter: bool,
     /// Whether runs of similar loan states are stored packed.
     pub packs_loans: bool,
+    /// The borrowers whose loans may now match another application check.
+    pub rematch: ChangedTags,
     /// With a counter: the statements that this step's withdrawals, disputes and answers name.
     pub contested: BTreeSet<StatementId>,
     /// Whether a loan with waiting flags has been queued.
@@ -114,6 +117,7 @@ impl<'a> Work<'a> {
             disputes: Vec::new(),
             uses_counter: false,
             packs_loans: false,
+            rematch: ChangedTags::default(),
             contested: BTreeSet::new(),
             has_queued_flags: false,
             import: None,

@@ -63,7 +63,11 @@ impl<'a> EvidenceReader<'a> {
 
     /// Like [`Self::loan_row`], without unpacking its states.
     pub(crate) fn packed_loan_row(self, number: &str) -> Result<Option<LoanRow>, LedgerError> {
-        Ok(self.unexpired(row::<PackedLoanRow>(self.ledger, &loan_key(number))?.map(|it| it.0)))
+        self.packed_loan_row_at(&loan_key(number))
+    }
+
+    pub(crate) fn packed_loan_row_at(self, key: &[u8]) -> Result<Option<LoanRow>, LedgerError> {
+        Ok(self.unexpired(row::<PackedLoanRow>(self.ledger, key)?.map(|it| it.0)))
     }
 
     fn unexpired(self, mut row: Option<LoanRow>) -> Option<LoanRow> {

@@ -3,6 +3,7 @@
 use crate::ledger::rows::{CopyChanges, ErasedLoan, OutboxItem, QueuedWrite};
 use crate::ledger::{Column, LedgerError};
 use crate::replica::member::loans::erased::bar_loan;
+use crate::replica::member::loans::news::{doubt_all_sent, forget_sent};
 use crate::replica::member::outbox::{enqueue, unreadable};
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
@@ -27,6 +28,12 @@ pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<
     }
     for key in changes.loans {
         enqueue(QueuedWrite::loan(key), work)?;
+    }
+    for key in changes.unapplied_loans {
+        forget_sent(key, work)?;
+    }
+    if changes.doubts_all_loans || !changes.unreadable.is_empty() {
+        doubt_all_sent(work)?;
     }
     for number in changes.unreadable {
         unreadable::set_aside(&OutboxItem::key(number), work)?;

@@ -7,8 +7,8 @@ use interlock_record::{
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{
-    CountedLoanRow, LoanRow, LoanStatus, PackedLoanRow, QueuedLoan, QueuedWrite, RequestRow,
-    StoredRow as _,
+    CountedLoanRow, LoanRow, LoanStatus, OutboxRow, PackedLoanRow, QueuedLoan, QueuedWrite,
+    RequestRow, SentReportRow, StoredRow as _,
 };
 use crate::ledger::{
     Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix, loan_key, row,
@@ -17,6 +17,7 @@ use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::activity::{UpheldActivity, is_disproved, own_activities};
 use crate::replica::member::loans::merge::{MergedLoan, time};
+use crate::replica::member::loans::news::NewsFilter;
 use crate::replica::member::loans::switch::follow_activity;
 use crate::replica::member::outbox::deferred::is_replaying;
 use crate::replica::member::outbox::{enqueue, unreadable};
@@ -156,41 +157,54 @@ impl MergedLoan {
 }
 
 /// Queues a reported loan, and completes its row. The end of a loan that no report has asked to share is
-/// sent too, without its borrower, because another call may have recorded it.
+/// sent too, without its borrower, because another call may have recorded it. Returns whether it was queued.
 pub(super) fn queue(
     number: &str,
     loan: &MergedLoan,
     row: &mut LoanRow,
+    news: Option<&NewsFilter>,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<bool, LedgerError> {
     let stored = &loan.stored;
     if loan.retracted.is_empty()
         && [stored, row].iter().all(|it| it.grant.is_none() && !it.latest.status().has_ended())
     {
-        return Ok(());
+        return Ok(false);
     }
     loan.lift_bar(number, row, work)?;
-    let counted = loan.note_closes(row, reader(feeds, work).assess(number, row)?);
+    let mut counted = loan.note_closes(row, reader(feeds, work).assess(number, row)?);
     (row.counted, row.number) = (Some(counted), Some(number.to_owned()));
-    let had_run = stored.counted.is_some() && stored.counted().has_run;
-    if !had_run && row.counted().has_run && is_replaying(&work.draft)? {
-        row.counted = Some(CountedLoanRow { resumed_at: Some(work.now.micros()), ..counted });
+    let overrules = loan.is_correction
+        || !loan.undone.is_empty()
+        || row.voided_at != stored.voided_at
+        || (stored.grant.is_some() && row.grant.is_none());
+    if !overrules && loan.retracted.is_empty() && news.is_some_and(|it| it.is_repeat(stored, row)) {
+        return Ok(false);
     }
+    let had_run = stored.counted.is_some() && stored.counted().has_run;
+    let CountedLoan { has_run, end, as_of, .. } = row.counted();
+    if !had_run && has_run && is_replaying(&work.draft)? {
+        counted.resumed_at = Some(work.now.micros());
+    }
+    counted.sent = None;
+    // Another call can record a sold loan again, and the next report must then end it.
+    if news.is_some() && has_run && matches!(end, None | Some(WithdrawCause::Repaid)) {
+        counted.sent = Some(SentReportRow { item: OutboxRow::read(&work.draft)?.last + 1, as_of });
+    }
+    row.counted = Some(counted);
     let lost = if row.identifiers.is_empty() { &stored.identifiers[..] } else { &[] };
     let item = QueuedLoan {
         key: loan_key(number),
         tags: lost.iter().flat_map(|it| it.tags.clone()).collect(),
         undone: if loan.undone.is_empty() { Vec::new() } else { lost.to_vec() },
         former: bytes(loan.retracted.iter().copied()),
-        overrules: loan.is_correction
-            || !loan.undone.is_empty()
-            || row.voided_at != stored.voided_at
-            || (stored.grant.is_some() && row.grant.is_none()),
+        overrules,
         is_correction: loan.is_correction,
         loss: None,
     };
-    enqueue(QueuedWrite::Loan(item), work)
+    enqueue(QueuedWrite::Loan(item), work)?;
+    Ok(true)
 }
 
 /// Remembers that a dispute of a loan's entry is upheld, for as long as a feed would. The loan's row may not

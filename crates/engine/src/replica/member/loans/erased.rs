@@ -61,6 +61,7 @@ pub(crate) fn bar_loan(
         && let Some(counted) = &mut row.counted
     {
         counted.is_unshared = true;
+        counted.sent = None;
         work.draft.put(key, &row);
     }
     Ok(())
@@ -73,6 +74,12 @@ impl MergedLoan {
         number: &str,
         ledger: &dyn Ledger,
     ) -> Result<Option<LoanCaveat>, LedgerError> {
+        // An erasure under one of the stored tags would have cleared `sent`.
+        if self.stored.counted.is_some_and(|it| it.sent.is_some())
+            && self.borrower == self.stored.borrower()
+        {
+            return Ok(None);
+        }
         let is_unshared = (self.row.grant.is_some() || self.row.counted.is_some())
             && ErasedLoan::barred_since(ledger, number, self.tags())?
                 .is_some_and(|at| !self.shares_again(&self.row, at));

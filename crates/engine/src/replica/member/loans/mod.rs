@@ -17,6 +17,7 @@ mod flags;
 mod history;
 mod limits;
 mod merge;
+mod news;
 mod outcome;
 mod plan;
 mod recovery;
@@ -45,6 +46,7 @@ use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::member::loans::activity::{grants, is_disproved};
 use crate::replica::member::loans::limits::is_activity;
 use crate::replica::member::loans::merge::upgrade;
+use crate::replica::member::loans::news::NewsFilter;
 use crate::replica::member::loans::plan::{LoanWrite, Plan, plan};
 use crate::replica::publish::{
     Publisher, drop_simulated_case, keep_known_case, reader, withdrawal,
@@ -52,7 +54,7 @@ use crate::replica::publish::{
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::destroy_loan;
 use crate::replica::step::interface::{
-    LoanBatch, LoanCaveat, LoansReported, PublishRefused, SaltedDraft, Seed,
+    LoanBatch, LoanCaveat, LoanOutcome, LoansReported, PublishRefused, SaltedDraft, Seed,
 };
 use crate::replica::step::work::Work;
 
@@ -138,8 +140,11 @@ pub(crate) fn report_loans(
     if let Err(refused) = publisher.check_up_to_date(feeds, work)? {
         return Ok(Err(refused));
     }
-    prefetch(batch, work)?;
-    let Plan { outcomes, mut writes, grants } = plan(batch, feeds, settings, reader(feeds, work))?;
+    let keys: Vec<_> = batch.reports.iter().map(|it| loan_key(&it.loan)).collect();
+    prefetch(batch, &keys, work)?;
+    let news = NewsFilter::read(settings.loans.renewal(reader(feeds, work).policy()), work)?;
+    let Plan { outcomes, mut writes, grants } =
+        plan(batch, &keys, feeds, settings, reader(feeds, work))?;
     let mut answer = LoansReported { outcomes, sequence: 0 };
     for (id, report) in grants {
         keep_known_case(id, &batch.reports[report].loan, work)?;
@@ -191,7 +196,7 @@ pub(crate) fn report_loans(
         for write in &mut writes {
             let number = &batch.reports[write.report].loan;
             let simulated = write.simulated.as_ref().map(|flag| draft(flag, write, &mut seed));
-            store(number, write, &mut seed, feeds, work)?;
+            store(number, write, &mut answer.outcomes, news.as_ref(), &mut seed, feeds, work)?;
             audit::audit(batch, write, &answer.outcomes, work)?;
             if let Some(flag) = simulated
                 && let Err(refused) = publisher.raise_simulated(&[flag], None, feeds, work)?
@@ -207,13 +212,12 @@ pub(crate) fn report_loans(
 }
 
 /// Reads ahead the rows that planning, signing and deciding each read.
-fn prefetch(batch: &LoanBatch, work: &mut Work<'_>) -> Result<(), LedgerError> {
+fn prefetch(batch: &LoanBatch, keys: &[Vec<u8>], work: &mut Work<'_>) -> Result<(), LedgerError> {
     let identifiers = batch.reports.iter().flat_map(|it| &it.borrower);
     let tags: Vec<_> = identifiers.flat_map(|it| it.all.iter().copied()).collect();
     for column in [Column::Evidence, Column::Decisions, Column::Local] {
         work.draft.prefetch(column, &tags)?;
     }
-    let keys: Vec<_> = batch.reports.iter().map(|it| loan_key(&it.loan)).collect();
     work.draft.prefetch_keys(Column::Retention, keys.iter().map(Vec::as_slice))
 }
 
@@ -245,12 +249,15 @@ fn draft(statement: &Statement, write: &LoanWrite, seed: &mut Seed) -> SaltedDra
 /// Moves the merged row out of a write and into the ledger.
 fn store(
     number: &str,
-    LoanWrite { loan, derived, is_refused, .. }: &mut LoanWrite,
+    LoanWrite { key, reports, loan, derived, is_refused, .. }: &mut LoanWrite,
+    outcomes: &mut [LoanOutcome],
+    news: Option<&NewsFilter>,
     seed: &mut Seed,
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let (key, derives_current) = (loan_key(number), loan.is_current() || loan.is_restored());
+    let key = std::mem::take(key);
+    let derives_current = loan.is_current() || loan.is_restored();
     if *is_refused {
         // Only the ids of the statements are new. A waiting renewal must not bring back what they have ended.
         let mut stored = loan.stored.clone();
@@ -285,9 +292,16 @@ fn store(
             drop_simulated_case(tag, number, work)?;
         }
     }
-    if work.uses_counter && work.mode != Mode::Simulated {
-        counter::queue(number, loan, &mut row, feeds, work)?;
+    if work.uses_counter
+        && work.mode != Mode::Simulated
+        && !counter::queue(number, loan, &mut row, news, feeds, work)?
+    {
+        // The node need not find out whether the counter refuses these reports.
+        for report in &*reports {
+            outcomes[*report].running = None;
+        }
     }
+    work.rematch.note_loan_change(&loan.stored, &row);
     waiting::enqueue(number, &key, &mut row, work);
     if work.packs_loans {
         row.pack();

@@ -33,6 +33,8 @@ pub(super) struct Plan {
 
 /// What to write for one loan.
 pub(super) struct LoanWrite {
+    /// The key of its row.
+    pub key: Vec<u8>,
     /// The index of one of its reports.
     pub report: usize,
     /// The indexes of all of them.
@@ -48,8 +50,10 @@ pub(super) struct LoanWrite {
     pub is_refused: bool,
 }
 
+/// `keys` has the key of each report's loan.
 pub(super) fn plan(
     batch: &LoanBatch,
+    keys: &[Vec<u8>],
     feeds: &Feeds,
     settings: &LocalSettings,
     reader: EvidenceReader<'_>,
@@ -98,7 +102,7 @@ pub(super) fn plan(
         budget: Budget::new(batch, feeds, reader),
     };
     for (number, reports) in loans {
-        planner.add(number, &reports)?;
+        planner.add(number, &keys[reports[0]], &reports)?;
     }
     Ok(planner.plan)
 }
@@ -128,9 +132,9 @@ fn rank(report: Merged) -> u8 {
 }
 
 impl Planner<'_> {
-    fn add(&mut self, number: &str, reports: &[usize]) -> Result<(), LedgerError> {
+    fn add(&mut self, number: &str, key: &[u8], reports: &[usize]) -> Result<(), LedgerError> {
         let mut loan = MergedLoan::new(
-            self.reader.packed_loan_row(number)?,
+            self.reader.packed_loan_row_at(key)?,
             self.reader.now,
             self.batch.is_backfill,
         );
@@ -219,6 +223,7 @@ impl Planner<'_> {
             }
             let (is_held, is_refused) = (admitted == Ok(true), admitted.is_err());
             let write = LoanWrite {
+                key: key.to_vec(),
                 report,
                 reports: reports.to_vec(),
                 statements,

@@ -223,6 +223,7 @@ fn note_close(loan: Option<Vec<u8>>, work: &mut Work<'_>) -> Result<(), LedgerEr
     {
         let until = work.now.micros().max(row.latest.as_of);
         counted.closed_until = counted.closed_until.max(Some(until));
+        counted.sent = None;
         work.draft.put(key, &row);
     }
     Ok(())

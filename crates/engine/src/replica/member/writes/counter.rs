@@ -154,6 +154,7 @@ impl WriteExecutor<'_, '_> {
             row.upheld_at = row.upheld_at.max(write.upholds_until.and(now));
             if let Some(counted) = row.counted.as_mut().filter(|_| write.closes) {
                 counted.closed_at = now.max(Some(row.latest.as_of));
+                counted.sent = None;
                 // This gives the tombstone the time of the close.
                 if item.leaves_tombstone {
                     enqueue(QueuedWrite::loan(loan_key(number)), self.work)?;

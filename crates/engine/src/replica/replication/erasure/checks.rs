@@ -36,6 +36,7 @@ impl StoredChecks {
             let deleted_at = id.and_then(|id| self.deleted.get(&id));
             if deleted_at.is_none_or(|at| row.answered_at > Some(at.micros())) {
                 work.draft.put(row.key(), row);
+                work.rematch.insert(&row.subject);
             }
         }
     }
@@ -115,6 +116,7 @@ pub(crate) fn forget_checks(
         summaries.retain(|it| it.check.summary.at <= until.micros());
         let mut all = rows.iter().chain(summaries.iter().map(|it| &it.check));
         let Some(named) = all.find(|it| it.application == id.0) else { continue };
+        work.rematch.insert(&subject.0);
         let unrecorded = CheckRow::unrecorded_id(&named.case_ref);
         let is_deleted = |it: &CheckRow| it.application == id.0 || it.application == unrecorded.0;
         for row in rows.iter().filter(|it| is_deleted(it)) {
@@ -149,6 +151,7 @@ pub(super) fn link_check(
 }
 
 fn destroy_summary(summary: &LoanCheckRow, work: &mut Work<'_>) {
+    work.rematch.insert(&summary.check.subject);
     destroy(summary.key(), work);
     if let Some(id) = summary.content_key() {
         destroy_key(id, work);

@@ -7,6 +7,7 @@ use crate::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
 use crate::ledger::{Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix};
 use crate::replica::replication::erasure::checks::link_check;
 use crate::replica::replication::erasure::queue::{destroy_key, purge};
+use crate::replica::step::rematch::ChangedTags;
 use crate::replica::step::work::Work;
 
 /// The most rows that one step examines.
@@ -28,6 +29,10 @@ pub(super) struct LoanExpiry {
     expired: Vec<Vec<u8>>,
     /// Whether packing has been off since the scan started.
     unpacks: bool,
+    /// What has changed since the last scan started.
+    pub changed: ChangedTags,
+    /// What had changed before that; `None` if that is unknown.
+    changed_before: Option<ChangedTags>,
 }
 
 impl LoanExpiry {
@@ -39,6 +44,9 @@ impl LoanExpiry {
         let now = work.horizon();
         let is_due = |at: Time| now < at || now >= at.plus(SCAN_INTERVAL.min(retention));
         if self.next_key.is_none() && self.started_at.is_none_or(is_due) {
+            let changed = std::mem::take(&mut self.changed);
+            // A clock that is set back makes expired checks and older loans eligible again.
+            self.changed_before = self.started_at.is_some_and(|at| at <= now).then_some(changed);
             (self.started_at, self.next_key) = (Some(now), Some(LOANS.to_vec()));
             self.unpacks = true;
         }
@@ -53,8 +61,14 @@ impl LoanExpiry {
                 self.expired.push(key.clone());
                 continue;
             }
-            link_check(key, &row, work)?;
+            if self.changed_before.as_ref().is_none_or(|it| it.concerns(&row))
+                || self.changed.concerns(&row)
+                || work.rematch.concerns(&row)
+            {
+                link_check(key, &row, work)?;
+            }
             if row.drop_expired_states(retention, now) || unpacks {
+                work.rematch.insert_loan(&row);
                 row.unpack(|_| unpacks);
                 work.draft.put(key.clone(), &row);
             }

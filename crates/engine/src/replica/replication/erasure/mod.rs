@@ -18,6 +18,7 @@ use crate::replica::evidence::index::{Eligibility, Target, TargetKind, subject_o
 use crate::replica::evidence::known::{DelayedReport, keep_repayment};
 use crate::replica::evidence::wrongful::keep_statements;
 use crate::replica::replication::forks::Forks;
+use crate::replica::step::rematch::ChangedTags;
 use crate::replica::step::work::Work;
 
 mod aged;
@@ -84,6 +85,11 @@ impl Erasures {
         self.ageing.step(work)?;
         self.checks.expire(work)?;
         self.loans.step(charters.limits_at(work.horizon()).retention, work)
+    }
+
+    /// Has the daily scan search for the checks of these borrowers' loans.
+    pub(crate) fn rematch(&mut self, tags: ChangedTags) {
+        self.loans.changed.extend(tags);
     }
 
     /// Requests a check of the pending erasures at the end of this step.

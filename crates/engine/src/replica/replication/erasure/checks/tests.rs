@@ -36,6 +36,7 @@ fn check(on: u16) -> CheckRow {
 struct Member {
     ledger: MemoryLedger,
     checks: StoredChecks,
+    loans: LoanExpiry,
 }
 
 impl Member {
@@ -50,6 +51,7 @@ impl Member {
         let mut work = Work::new(&self.ledger, day(on), CountersRow::default(), false, Mode::Real);
         change(&mut self.checks, &mut work);
         let purged = work.destruction.rows.len();
+        self.loans.changed.extend(work.rematch);
         let changes = work.draft.into_changes();
         self.ledger.commit(&changes);
         purged
@@ -57,8 +59,10 @@ impl Member {
 
     /// Runs the daily scans, and returns how many checks are left.
     fn scan(&mut self, on: u16) -> usize {
+        let mut loans = std::mem::take(&mut self.loans);
+        self.step(on, |_, work| loans.step(Span::from_days(1_800), work).unwrap());
+        self.loans = loans;
         self.step(on, |checks, work| {
-            LoanExpiry::default().step(Span::from_days(1_800), work).unwrap();
             checks.expire(work).unwrap();
             while checks.is_expiring() {
                 checks.expire(work).unwrap();
@@ -76,6 +80,14 @@ impl Member {
         LoanCheckRow::page(&self.ledger, LOAN_CHECKS).unwrap().0.pop().map(|it| it.check.summary)
     }
 
+    fn put_loan(&mut self, loan: &LoanRow) {
+        let old = self.loan();
+        self.step(0, |_, work| {
+            work.rematch.note_loan_change(&old, loan);
+            work.draft.put(loan_key("L-1"), loan);
+        });
+    }
+
     fn grant(&mut self, on: Option<u16>) {
         let identifiers =
             [(TAG, IdType::IdNumber), (PHONE, IdType::Phone)].map(|(tag, id_type)| {
@@ -83,7 +95,7 @@ impl Member {
             });
         let grant = on.map(|on| GrantRow { as_of: 0, granted_at: day(on).micros() });
         let loan = LoanRow { grant, identifiers: identifiers.into(), ..self.loan() };
-        self.step(0, |_, work| work.draft.put(loan_key("L-1"), &loan));
+        self.put_loan(&loan);
     }
 }
 
@@ -185,7 +197,7 @@ fn a_loan_prefers_a_check_with_its_number_and_then_the_last_before_its_grant() {
         member.grant(None);
         let grant = Some(GrantRow { as_of: 0, granted_at: minute(granted) });
         let loan = LoanRow { grant, ..member.loan() };
-        member.step(0, |_, work| work.draft.put(loan_key("L-1"), &loan));
+        member.put_loan(&loan);
         member.scan(12);
         assert_eq!(member.summary().map(|it| it.at), expected.map(minute), "{granted}");
     }
@@ -207,7 +219,7 @@ fn a_named_application_matches_at_any_age_before_the_grant_and_excludes_all_othe
             applications: vec![NamedApplicationRow { as_of: 0, digest }],
             ..member.loan()
         };
-        member.step(53, |_, work| work.draft.put(loan_key("L-1"), &loan));
+        member.put_loan(&loan);
         member.scan(54);
         // Without a replacement, the earlier summary stays, but is not used.
         assert_eq!(member.summary().map(|it| it.at), Some(day(expected).micros()), "{named}");
@@ -317,4 +329,19 @@ fn a_grant_date_covers_its_day_and_a_full_second_covers_that_second() {
         let loan = LoanRow { grant: Some(GrantRow { as_of: 0, granted_at }), ..LoanRow::default() };
         assert_eq!(loan.granted_before(), Some(end));
     }
+}
+
+#[test]
+fn a_later_scan_finds_a_check_that_arrives_late_and_that_of_a_new_grant_date() {
+    let mut member = Member::with(&[check(8)]);
+    member.grant(Some(4));
+    member.scan(9);
+    member.scan(10);
+    assert_eq!(member.summary(), None);
+    member.step(10, |checks, work| checks.store(&[check(3)], work));
+    member.scan(11);
+    assert_eq!(member.summary(), Some(check(3).summary));
+    member.grant(Some(9));
+    member.scan(12);
+    assert_eq!(member.summary(), Some(check(8).summary));
 }

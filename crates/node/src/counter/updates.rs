@@ -10,8 +10,8 @@ use interlock_engine::replica::{CountedLoan, EvidenceReader};
 use interlock_record::{ActivityKind, SubjectTag, Time};
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
-    Draft, EntryDispute, Loan, LoanVersion, LostPeriod, MAX_BATCH, OutboxPosition, Put, Undo,
-    Update,
+    Draft, EntryCopy, EntryDispute, Loan, LoanVersion, LostPeriod, MAX_BATCH, OutboxPosition, Put,
+    Undo, Update,
 };
 use interlock_wire::v1;
 use prost::Message as _;
@@ -91,6 +91,7 @@ impl OutboxReader<'_> {
                 };
                 let mut state = self.loan(&row, queued);
                 self.move_back(&row, queued, &mut state)?;
+                state.has_run |= queued.is_correction && self.close_needs_entry(&row, &state)?;
                 if row.counted.is_some_and(|it| it.sent.is_some()) {
                     expected.extend(ExpectedEntry::of(&queued.key, &state, self.evidence.now));
                 }
@@ -102,6 +103,19 @@ impl OutboxReader<'_> {
                 Vec::new()
             }
         })
+    }
+
+    /// Whether a deferred close follows a correction whose entry the counter does not have yet.
+    fn close_needs_entry(&self, row: &LoanRow, state: &Loan) -> Result<bool, LedgerError> {
+        // A correction clears this time, and only a deferred close is dated before the last report arrived.
+        let is_deferred =
+            row.counted.and_then(|it| it.closed_at).is_some_and(|at| at < row.reported_at);
+        if !is_deferred || state.last_run.is_none() {
+            return Ok(false);
+        }
+        let ids = state.draft.iter().flat_map(|it| it.ids.clone()).collect();
+        let held = self.buffer.held(self.evidence.ledger, &ids)?;
+        Ok(!held.entries.iter().filter_map(EntryCopy::read).any(|it| ids.contains(&it.id)))
     }
 
     fn disown(&self, number: &str, tags: &[Vec<u8>]) -> Vec<Update> {

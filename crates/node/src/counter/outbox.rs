@@ -203,9 +203,6 @@ impl Counter {
                 );
             }
             let set_aside = copies.update(move |draft| {
-                for entry in expected {
-                    entry.verify(draft)?;
-                }
                 draft.changes.unreadable = unreadable;
                 Ok(())
             });
@@ -228,6 +225,9 @@ impl Counter {
         }
         self.sent.send_modify(|it| *it = Ok(last));
         let acknowledge = copies.update(move |draft| {
+            for entry in expected {
+                entry.verify(draft)?;
+            }
             draft.sent = Some(last);
             Ok(true)
         });

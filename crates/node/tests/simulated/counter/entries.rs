@@ -48,6 +48,10 @@ impl Pseudonyms {
         Self(by_case)
     }
 
+    pub(super) fn entries(&self, world: &World) -> Vec<Entry> {
+        self.0.iter().flatten().flat_map(|it| entries(world, it)).collect()
+    }
+
     /// The facts of each case.
     pub(super) fn read(&self, world: &World) -> Vec<Facts> {
         self.0.iter().map(|pseudonyms| read_case(world, pseudonyms)).collect()
@@ -55,18 +59,24 @@ impl Pseudonyms {
 }
 
 fn read_case(world: &World, pseudonyms: &[Pseudonym]) -> Facts {
-    let subjects = pseudonyms.iter().cloned().collect();
-    let query = Query { subjects, now: Some(world.now()), ..Query::default() };
-    let snapshot = world.database.read(&query).expect("the tables exist");
     let mut facts = Facts::new();
     for (document, pseudonym) in DOCUMENTS.into_iter().zip(pseudonyms) {
-        let Some((_, row)) = snapshot.subjects.get(pseudonym) else { continue };
-        for entry in SubjectRow::decode(&row[..]).expect("the row is intact").entries {
-            facts.extend(facts_of(&entry, snapshot.now).into_iter().map(|fact| (document, fact)));
+        for entry in entries(world, pseudonym) {
+            facts.extend(
+                facts_of(&entry, world.now().micros()).into_iter().map(|fact| (document, fact)),
+            );
         }
     }
     facts.sort();
     facts
+}
+
+fn entries(world: &World, pseudonym: &Pseudonym) -> Vec<Entry> {
+    let query =
+        Query { subjects: [pseudonym.clone()].into(), now: Some(world.now()), ..Query::default() };
+    let snapshot = world.database.read(&query).expect("the tables exist");
+    let Some((_, row)) = snapshot.subjects.get(pseudonym) else { return Vec::new() };
+    SubjectRow::decode(&row[..]).expect("the row is intact").entries
 }
 
 fn facts_of(entry: &Entry, now: i64) -> Vec<Fact> {

@@ -9,6 +9,7 @@ mod imports;
 mod lender;
 mod model;
 mod plan;
+mod renewals;
 mod replays;
 mod resent_imports;
 mod seeded;

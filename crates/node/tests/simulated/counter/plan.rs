@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use interlock_record::Span;
 use interlock_trials::dice::Dice;
 use interlock_wire::v1::{ActivityKind, LoanStatus, Outcome, WithdrawCause};
 
@@ -9,6 +10,8 @@ use super::cases::{RECORDS, REPORTS, Step};
 
 pub(super) const ROUNDS: usize = 7;
 const CASES: usize = 32;
+/// Further cases, in which half of the steps are unchanged reports.
+const NIGHTLY_CASES: usize = 12;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fault {
@@ -47,6 +50,8 @@ pub(super) struct Schedule {
 
 pub(super) struct Plan {
     pub seed: u64,
+    /// Only the run with the fault has it, so the reports that it leaves out must change no count either.
+    pub renew_every: Option<Span>,
     pub schedule: Schedule,
     pub histories: Vec<(ActivityKind, [Step; ROUNDS])>,
 }
@@ -74,8 +79,11 @@ impl Plan {
             }
         };
         let mut histories = Vec::new();
-        for index in 0..CASES {
-            let (kind, choices) = choices(index);
+        for index in 0..CASES + NIGHTLY_CASES {
+            let (kind, mut choices) = choices(index);
+            if index >= CASES && kind == ActivityKind::Granted {
+                choices.resize(2 * choices.len(), Step::Report(LoanStatus::Current));
+            }
             let steps = std::array::from_fn(|round| {
                 let allowed: Vec<_> =
                     choices.iter().copied().filter(|it| is_allowed(round, *it)).collect();
@@ -84,7 +92,10 @@ impl Plan {
             histories.push((kind, steps));
         }
         let schedule = Schedule { fault, backup_round, fault_round, last_round, delay, duration };
-        Self { seed, schedule, histories }
+        // Each fault has it on every other turn.
+        let renew_every =
+            ((seed + seed / FAULTS.len() as u64) % 2 == 1).then_some(Span::from_days(14));
+        Self { seed, renew_every, schedule, histories }
     }
 }
 

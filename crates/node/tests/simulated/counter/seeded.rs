@@ -28,7 +28,7 @@ pub(super) struct Trace {
 pub(super) fn run(plan: &Plan, fault: Option<Fault>) -> Trace {
     let Schedule { backup_round, fault_round, last_round, .. } = plan.schedule;
     let restores_node = fault == Some(Fault::NodeRestore);
-    let mut world = World::start(plan.seed);
+    let mut world = World::with_renewals(plan.seed, fault.and(plan.renew_every));
     let mut lender = Lender::default();
     lender.previews_writes = fault.is_none();
     let mut cases: Vec<_> =

@@ -94,6 +94,10 @@ pub(super) struct World {
 impl World {
     /// The seed decides how far the node's clock is ahead of the counter's.
     pub(super) fn start(seed: u64) -> Self {
+        Self::with_renewals(seed, None)
+    }
+
+    pub(super) fn with_renewals(seed: u64, renew_every: Option<Span>) -> Self {
         count_panics();
         let directory = tempfile::tempdir().expect("a temporary directory");
         let consortium = Rc::new(consortium());
@@ -128,7 +132,7 @@ impl World {
             _directory: directory,
         };
         world.sim.host(COUNTER, move || Box::pin(run_counter(options.clone())));
-        world.sim.host(NODE, move || Box::pin(run_node(member.clone(), api.clone())));
+        world.sim.host(NODE, move || Box::pin(run_node(member.clone(), renew_every, api.clone())));
         world.settle();
         world
     }
@@ -298,13 +302,18 @@ async fn run_counter(options: Options) -> turmoil::Result {
     Ok(counter.run_until(pending()).await?)
 }
 
-async fn run_node(member: Rc<Member>, api: Rc<RefCell<Option<Channel>>>) -> turmoil::Result {
+async fn run_node(
+    member: Rc<Member>,
+    renew_every: Option<Span>,
+    api: Rc<RefCell<Option<Channel>>>,
+) -> turmoil::Result {
     let public_key = SigningKey::from_seed(SIGNING_KEY).public();
     let mut materials = member.materials(&format!(
         "[counter]\naddresses = ['{COUNTER}:1']\npublic_key = '{public_key}'\nkey = ''"
     ));
     materials.counter_key = Some(CounterKey::new(&COUNTER_KEY));
     materials.settings.counter_use = CounterUse::Permanent;
+    materials.settings.loans.renew_every = renew_every;
     let (ready, is_ready) = oneshot::channel();
     tokio::task::spawn_local(async move {
         if is_ready.await.is_ok() {

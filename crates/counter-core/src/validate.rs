@@ -38,6 +38,10 @@ pub fn operation(operation: &Operation, member: &str) -> Checked {
             require(is_valid, "an application of the person")?;
             check.application.iter().try_for_each(draft)
         }
+        Operation::Drawdown(drawdown) => {
+            hashes(&drawdown.loan_ids, MAX_IDS)?;
+            person(identifiers(drawdown.person.as_ref()), &drawdown.shared)
+        }
         Operation::Dispute(dispute) => {
             require(dispute.token.len() == 16, "a token of 16 bytes")?;
             person(identifiers(dispute.person.as_ref()), &dispute.shared)

@@ -50,6 +50,7 @@ impl Meters {
     pub(crate) fn begin(&self, member: MemberId, operation: Option<&Operation>) -> MeteredCall<'_> {
         let operation = operation.map_or("Unknown", |operation| match operation {
             Operation::Check(_) => "Check",
+            Operation::Drawdown(_) => "Drawdown",
             Operation::Dispute(_) => "Dispute",
             Operation::Put(_) => "Put",
             Operation::Get(_) => "Get",

@@ -139,7 +139,7 @@ pub struct Question {
     pub at: Time,
     /// The lender that asked.
     pub lender: Lender,
-    /// `CHECK` or `DISPUTE`.
+    /// `CHECK`, `DRAWDOWN` or `DISPUTE`.
     pub call: String,
 }
 

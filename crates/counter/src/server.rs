@@ -267,7 +267,7 @@ impl counter_server::Counter for Service {
         request: Request<CheckBatchRequest>,
     ) -> Result<Response<CheckBatchResponse>, Status> {
         let (feed, checks) = (caller(&request)?, request.into_inner().checks);
-        let is_check = |it: &CallRequest| matches!(it.operation, Some(Operation::Check(_)));
+        let is_check = |it: &CallRequest| it.operation.as_ref().is_some_and(Operation::is_check);
         if checks.len() > counter::MAX_BATCH || !checks.iter().all(is_check) {
             let most = counter::MAX_BATCH;
             return Err(Status::invalid_argument(format!(
@@ -331,7 +331,7 @@ impl Service {
         }
         let call =
             Call::new(feed, limits, options.key_check, (charter, charters as usize), operation);
-        let is_check = matches!(call.operation, Operation::Check(_));
+        let is_check = call.operation.is_check();
         let mut response =
             Self::run(if is_check { &self.checks } else { &self.others }, call).await?;
         if keeps_copies {

@@ -117,7 +117,9 @@ impl LenderResults {
     ) -> Result<Option<Vec<u8>>, LedgerError> {
         let page = CheckPage::read(ledger, from)?;
         for check in page.tags.into_values().flat_map(|it| CheckRow::current(it, self.now)) {
-            self.applications.add(check);
+            if !check.is_drawdown() {
+                self.applications.add(check);
+            }
         }
         Ok(page.next.or_else(|| self.count_applications().then(Vec::new)))
     }

@@ -219,7 +219,9 @@ notice_disputes_resume = We have reached our daily limit for passing on disputes
 # Replaces notice_how_to_dispute if no listed report can be disputed now.
 notice_ask_reporter = If you have new evidence, send it to the lender that made the report.
 notice_applies_to_account = Your account at { $lender } is not restricted. Each application for credit is checked separately.
+notice_applies_to_drawdowns = Your account at { $lender } is not restricted, but each drawdown is checked separately.
 notice_check = When we checked your application on { $date }, a program found the following, which can lead to a review of an application or to a lower limit.
+notice_drawdown_check = When we checked your drawdown on { $date }, a program found the following, which can lead to a review of a drawdown or to a lower limit.
 # $identifier is notice_identifier.
 notice_check_shared = The { $identifier } in your application has also been used in applications by other people. If it is not yours, or they should not have used it, tell us: we will dispute it with all lenders concerned.
 notice_check_unknown = This notice does not cover the checks of your applications, which we cannot retrieve at the moment. Please ask us again later.
@@ -363,6 +365,7 @@ explain_reason_loans = open loans from { $lenders } within { $period }
 explain_reason_shared = a { $identifier } that other applicants have used
 # $reasons is explain_reasons.
 explain_check_summary = the application check of { $time } called for { $measure }, { $reasons }
+explain_drawdown_summary = the drawdown check of { $time } called for { $measure }, { $reasons }
 explain_consortium =
     { KNOWN($since) ->
         [yes] consortium: { $measure } since { $since }
@@ -861,6 +864,7 @@ report_loan_status =
 report_overdue = { $days } past due
 report_activities = Applications and loans shared by this lender
 report_checks = Application checks by this lender
+report_check_drawdown = Drawdown check; not counted as an application
 report_check_own = By our own records alone
 report_check_rebuilt = Unknown: rebuilt from the counter
 report_check_incomplete = The answer was incomplete.
@@ -1394,6 +1398,15 @@ demo_overdue_timing = in force within { $ms } ms of each other
 demo_points = because the suspicion has { $fraud } risk points and the overdue loan { $overdue }: { $sum } from two lenders trigger a lock
 demo_withdrawal = lender-2 withdraws its report as a mistake
 demo_withdrawal_timing = lifted after { $ms } ms
+demo_stacking =
+    Another person has paid lender-1 on time for 200 days. Before each drawdown, lenders ask a
+    counting service, which tells them how many loans she has, but not where.
+demo_stacking_before = she owes only lender-1
+demo_stacking_before_scope = at lender-1, which pays out as usual
+demo_stacking_borrows = she borrows from three others in a month
+demo_stacking_borrows_scope = at all 4, including lender-1
+demo_stacking_repays = she repays lender-4
+demo_stacking_repays_scope = at the other 3, from their next check
 demo_replay =
     { $borrowers ->
         [one] Replaying six months of { $borrowers } synthetic borrower.

@@ -222,7 +222,9 @@ notice_disputes_resume = 我们今日可转交的异议数量已达上限。如�
 # Replaces notice_how_to_dispute if no listed report can be disputed now.
 notice_ask_reporter = 如有新的证明材料，请直接提供给报送机构。
 notice_applies_to_account = 您在{ $lender }的账户未受限制。每笔借款申请另行核查。
+notice_applies_to_drawdowns = 您在{ $lender }的账户未受限制，但每次提款都会单独核查。
 notice_check = 我们于 { $date } 核查您的借款申请时，系统发现以下情况，可能导致申请转入人工审核或额度降低。
+notice_drawdown_check = 我们于 { $date } 核查您的提款时，系统发现以下情况，可能导致提款转入人工审核或额度降低。
 # $identifier is notice_identifier.
 notice_check_shared = 您申请时使用的{ $identifier }也曾被他人用于申请借款。如该{ $identifier }并非您本人所有，或他人无权使用，请告诉我们，我们会代您向相关机构提出异议。
 notice_check_unknown = 借款申请的核查结果暂时无法查询，本告知书不含该部分内容，请稍后再向我们查询。
@@ -371,6 +373,7 @@ explain_reason_loans = { $period }内 { $lenders }的贷款尚未结清
 explain_reason_shared = { $identifier }曾被其他申请人使用
 # $reasons is explain_reasons.
 explain_check_summary = { $time } 的申请核查结果：{ $measure }，{ $reasons }
+explain_drawdown_summary = { $time } 的提款核查结果：{ $measure }，{ $reasons }
 explain_consortium =
     { KNOWN($since) ->
         [yes] 联盟决定：{ $measure }，自 { $since } 起
@@ -841,6 +844,7 @@ report_loan_status =
 report_overdue = 逾期 { $days }
 report_activities = 本机构共享的申请和放款记录
 report_checks = 本机构的申请核查记录
+report_check_drawdown = 提款核查，不计为借款申请
 report_check_own = 仅按本机构记录
 report_check_rebuilt = 未知（根据计数服务重建）
 report_check_incomplete = 核查结果不完整。
@@ -1351,7 +1355,7 @@ doctor_peer_unreachable_fix =
 
 demo_introduction = 五家放款机构，各有自己的节点。同一个人向它们都申请了贷款。
 # One row of the story. $event and $measure are padded to form columns.
-demo_step = { $seconds } 秒 { $event }{ $measure } 五家一致，{ $timing }
+demo_step = { $seconds } 秒 { $event }{ $measure }五家一致，{ $timing }
 demo_suspicion = lender-1 报告可疑申请，需核实
 demo_suspicion_timing = { $ms } 毫秒内作出决定
 demo_overdue = lender-2 报告一笔贷款逾期 180 天
@@ -1359,6 +1363,15 @@ demo_overdue_timing = 生效时间相差不超过 { $ms } 毫秒
 demo_points = 原因：可疑申请 { $fraud } 风险分，逾期贷款 { $overdue } 分；两家机构合计 { $sum } 分，即锁定
 demo_withdrawal = lender-2 发现报错了，撤回报告
 demo_withdrawal_timing = { $ms } 毫秒后解除锁定
+demo_stacking =
+    另一位客户在 lender-1 已按时还款 200 天。每次提款前，各机构都向计数服务核查，
+    只得知她有几笔借款，不知道借自哪家。
+demo_stacking_before = 她只在 lender-1 有借款
+demo_stacking_before_scope = lender-1 照常放款
+demo_stacking_borrows = 她在一个月内又向另外三家借款
+demo_stacking_borrows_scope = 四家一致，包括 lender-1
+demo_stacking_repays = 她还清了 lender-4 的借款
+demo_stacking_repays_scope = 其余三家在下次核查时即解除限制
 demo_replay = 接下来回放 { $borrowers } 名虚构借款人半年的情况。
 demo_replay_pace =
     这不是性能测试：各机构每次只发送几条报告，等写入磁盘后再继续；

@@ -61,6 +61,13 @@ pub fn time(micros: i64) -> Time {
     Time::from_micros(micros).unwrap_or(if micros < 0 { Time::MIN } else { Time::MAX })
 }
 
+impl call_request::Operation {
+    /// Whether it checks an application or a drawdown, for which a borrower waits.
+    pub const fn is_check(&self) -> bool {
+        matches!(self, Self::Check(_) | Self::Drawdown(_))
+    }
+}
+
 impl Entry {
     /// Whether it links a person to a phone, card or device.
     pub fn is_link(&self) -> bool {

@@ -127,6 +127,7 @@ impl Method {
             Self::PreviewCustomers   => (Read,    Leader,        Safe,   Unaudited, Roles(&[Watch])),
 
             Self::CheckApplication   => (Write,   LeaderOrLocal, Hedged, ByPeople,  Roles(&[Apply])),
+            Self::CheckDrawdown      => (Read,    Current,       Hedged, Unaudited, Roles(&[Apply])),
             Self::RecordActivity     => (Write,   Leader,        Keyed,  ByPeople,  Roles(&[Apply])),
             Self::CloseActivity      => (Write,   Leader,        Keyed,  ByPeople,  Roles(&[Apply])),
             Self::DisputeActivity    => (Write,   Leader,        Keyed,  Audited,   Roles(&[Dispute])),

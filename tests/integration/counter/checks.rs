@@ -18,7 +18,7 @@ use crate::node::Node;
 const DEVICE: [(IdType, &str); 1] = [(IdType::Device, "tablet-7")];
 
 /// These columns of the exported checks of a case.
-fn exported(node: &Node, case: &str, columns: &[&str]) -> Value {
+pub(super) fn exported(node: &Node, case: &str, columns: &[&str]) -> Value {
     let text = run(&["export", "checks", "--format", "jsonl", "--node", &node.api()]);
     let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let rows = rows.filter(|row| row["case_ref"] == case);
@@ -37,7 +37,7 @@ async fn last_check(node: &Node, who: usize, at: Option<Timestamp>) -> Option<v1
     owner(node).call(&request).await.expect("it answers").last_check
 }
 
-async fn letter(node: &Node, who: usize, at: Option<Timestamp>) -> String {
+pub(super) async fn letter(node: &Node, who: usize, at: Option<Timestamp>) -> String {
     let (subject, language) = (Some(document(who)), "en".to_owned());
     let request = v1::GetNoticeRequest { subject, language, at, ..Default::default() };
     owner(node).call(&request).await.expect("it answers").text

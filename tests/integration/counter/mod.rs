@@ -3,6 +3,7 @@
 mod checks;
 mod doctor;
 mod documents;
+mod drawdowns;
 mod erasures;
 mod faults;
 mod from_feeds;

@@ -10,6 +10,7 @@ mod continuing;
 mod counter;
 mod counter_data;
 mod data;
+mod drawdowns;
 mod erasures;
 mod extending;
 mod fixture;

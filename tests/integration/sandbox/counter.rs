@@ -99,6 +99,17 @@ async fn unknown_counts_are_opt_in_and_never_zero() {
     sandbox.end().await;
 }
 
+#[tokio::test]
+async fn a_drawdown_is_checked_once_the_customer_has_a_loan() {
+    let sandbox = start().await;
+    let check = format!("loan check L-1 {OWES}");
+    sandbox.assert_prints(&check, "NO_SUCH_ENTRY");
+    sandbox.json(&format!("activity record --kind GRANTED --case-ref L-1 {OWES}"));
+    sandbox.assert_prints(&check, "apply REDUCE_LIMIT");
+    assert_counter_failure(&sandbox.run(program(), &format!("loan check L-1 {UNKNOWN}")));
+    sandbox.end().await;
+}
+
 mod ci {
     use super::*;
     use crate::released::releases::{RELEASE_2D1D4D7F, RELEASE_C1959F6};

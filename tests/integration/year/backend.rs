@@ -15,6 +15,7 @@ use crate::tokens::{create, with_token};
 
 pub(super) struct Backend {
     pub(super) book: BTreeMap<usize, Loan>,
+    borrowers: Vec<usize>,
     client: Client,
     token: String,
     /// Each customer's measure, as the stream has told it.
@@ -22,12 +23,12 @@ pub(super) struct Backend {
 }
 
 impl Backend {
-    /// Registers every borrower as a customer, so that each story is checked in all five streams.
-    pub(super) async fn start(node: &Node, borrowers: usize) -> Self {
+    /// Registers these borrowers as customers, so that their stories are checked in the stream.
+    pub(super) async fn start(node: &Node, borrowers: Vec<usize>) -> Self {
         let token = create(node, "loans", &["--backend", "--role", "lookup,watch,flag,apply"]);
         let client = owner(node).with_token(&token).expect("the token is valid");
         let client = client.with_timeout(crate::DEADLINE);
-        let customers = (0..borrowers).map(|who| v1::Customer {
+        let customers = borrowers.iter().map(|&who| v1::Customer {
             reference: format!("C-{who}"),
             identifiers: vec![id_number(who)],
             ..Default::default()
@@ -36,7 +37,7 @@ impl Backend {
             v1::AddCustomersRequest { customers: customers.collect(), ..Default::default() };
         client.call(&request).await.expect("the customers are valid");
         let accounts = follow(node, &token).await;
-        Self { book: BTreeMap::new(), client, token, accounts }
+        Self { book: BTreeMap::new(), borrowers, client, token, accounts }
     }
 
     /// Starts again from a snapshot, because a restore makes cursors invalid.
@@ -52,16 +53,17 @@ impl Backend {
         self.book.get_mut(&who).expect("the story has a loan at this lender")
     }
 
-    pub(super) async fn look_up(&self, borrowers: usize) -> Vec<Measure> {
+    pub(super) async fn look_up(&self) -> Vec<(usize, Measure)> {
         let request = v1::LookupRequest {
-            applicants: (0..borrowers).map(applicant).collect(),
+            applicants: self.borrowers.iter().copied().map(applicant).collect(),
             purpose: "account review".to_owned(),
             consent: "terms-1".to_owned(),
             brief: true,
             ..Default::default()
         };
         let answer = self.client.call(&request).await.expect("the look-up is answered");
-        answer.applicants.iter().map(v1::ApplicantDecision::apply).collect()
+        let measures = answer.applicants.iter().map(v1::ApplicantDecision::apply);
+        self.borrowers.iter().copied().zip(measures).collect()
     }
 
     /// Checks on the same day are about the same application.
@@ -76,6 +78,20 @@ impl Backend {
         };
         let answer = self.client.call(&request).await.expect("the check is answered");
         // Readiness is not tested: after each step of the clock, peers seem to have been silent.
+        assert!(answer.complete && !answer.counts_partial, "{answer:?}");
+        answer
+    }
+
+    pub(super) async fn check_drawdown(&self, who: usize) -> v1::CheckApplicationResponse {
+        let request = v1::CheckDrawdownRequest {
+            applicant: Some(applicant(who)),
+            loan: loan_number(who),
+            purpose: "drawdown".to_owned(),
+            consent: format!("consent-{who}"),
+            attributes: true,
+            ..Default::default()
+        };
+        let answer = self.client.call(&request).await.expect("the check is answered");
         assert!(answer.complete && !answer.counts_partial, "{answer:?}");
         answer
     }

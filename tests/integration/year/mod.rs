@@ -6,14 +6,15 @@ mod setup;
 mod staff;
 mod story;
 
-use interlock_cluster::{Database, Settings};
-use interlock_counter::{Memory, Store};
+use std::collections::BTreeMap;
+
+use interlock_counter::Memory;
 use interlock_record::{Span, Time};
 use interlock_test_support::postgres::Postgres;
 use interlock_wire::v1::{self, DiagnosticCode, LoanStatus};
 
 use self::backend::Backend;
-use self::setup::{LENDERS, Setup};
+use self::setup::{CounterDatabase, LENDERS, Setup};
 use self::staff::Staff;
 use self::story::{Event, Line, Story, stories};
 use crate::eventually;
@@ -25,7 +26,8 @@ const UNTIL_NIGHT: Span = Span::from_secs(14 * 3_600);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_stories_hold_with_a_report_every_tenth_night() {
-    Box::pin(play(10, Store::Memory(Memory::default()))).await;
+    let database = CounterDatabase::Memory { live: Memory::default(), backup: Memory::default() };
+    Box::pin(play(10, database)).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -33,18 +35,16 @@ async fn the_stories_hold_with_a_report_every_tenth_night() {
 async fn the_stories_hold_with_a_report_every_night() {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let postgres = Postgres::start(directory.path()).expect("PostgreSQL starts");
-    postgres.create_database("counter").expect("the database is created");
-    let settings = Settings { url: postgres.url("counter"), password: None, ca_pem: None };
-    let database = Database::new(&settings).expect("the URL is valid");
-    Box::pin(play(1, Store::Postgres(database.session().into()))).await;
+    let database = CounterDatabase::Postgres { server: Box::new(postgres), backup: String::new() };
+    Box::pin(play(1, database)).await;
 }
 
 /// Plays every day that a story names, and of the others one in `stride`.
-async fn play(stride: u16, store: Store) {
+async fn play(stride: u16, database: CounterDatabase) {
     let stories = stories();
     assert!(stories.iter().flat_map(|it| &it.lines).all(|line| line.day < DAYS));
     let start: Time = START.parse().expect("a time");
-    let mut year = Year::start(Setup::start(start, store).await, stories.len()).await;
+    let mut year = Year::start(Setup::start(start, database).await, &stories).await;
     for day in 0..DAYS {
         let mut today = Vec::new();
         for (who, story) in stories.iter().enumerate() {
@@ -72,18 +72,22 @@ struct Year {
     staff: Vec<Staff>,
     /// The lender whose node is restored before it sends tonight's list.
     failing: Option<usize>,
+    /// The end of the measure in the first drawdown check of each borrower and day that expects one.
+    ends: BTreeMap<(usize, u16), Option<Time>>,
     /// They are collected, so that one run shows every story that fails.
     mistakes: Vec<String>,
 }
 
 impl Year {
-    async fn start(setup: Setup, borrowers: usize) -> Self {
+    async fn start(setup: Setup, stories: &[Story]) -> Self {
         let mut backends = Vec::new();
-        for node in &setup.nodes {
+        for (lender, node) in setup.nodes.iter().enumerate() {
+            let borrowers =
+                (0..stories.len()).filter(|who| !stories[*who].is_hidden_from(lender)).collect();
             backends.push(Backend::start(node, borrowers).await);
         }
         let staff = setup.nodes.iter().map(Staff::new).collect();
-        Self { setup, backends, staff, failing: None, mistakes: Vec::new() }
+        Self { setup, backends, staff, failing: None, ends: BTreeMap::new(), mistakes: Vec::new() }
     }
 
     async fn play_line(&mut self, who: usize, title: &str, line: &Line) {
@@ -107,7 +111,16 @@ impl Year {
                 }
             }
         } else if event == Event::Applies || !line.answer.is_empty() {
-            let check = self.backends[lender].check(who, self.setup.now()).await;
+            let check = match event {
+                Event::Draws => self.backends[lender].check_drawdown(who).await,
+                _ => self.backends[lender].check(who, self.setup.now()).await,
+            };
+            let end = story::end(&check);
+            if line.answer.iter().any(|(key, _)| *key == "until")
+                && *self.ends.entry((who, line.day)).or_insert(end) != end
+            {
+                self.mistakes.push(format!("{place}: another lender was told a different end"));
+            }
             for (key, expected) in &line.answer {
                 let got = story::value(&check, key);
                 if got != *expected {
@@ -124,7 +137,7 @@ impl Year {
         let staff = &self.staff[lender];
         match event {
             // These only ask for an answer.
-            Event::Applies | Event::AsksWhy => {}
+            Event::Applies | Event::AsksWhy | Event::Draws => {}
             Event::Borrows => backend.lend(who, now).await,
             Event::BorrowsByPassport => backend.lend_by_passport(who, now).await,
             Event::RepaysByPassport => backend.close_by_passport(who).await,
@@ -139,6 +152,11 @@ impl Year {
             }
             Event::CatchesUp => backend.loan(who).status = LoanStatus::Current,
             Event::Repays => backend.loan(who).status = LoanStatus::Settled,
+            Event::RepaysAtDesk => {
+                backend.loan(who).status = LoanStatus::Settled;
+                let report = backend.loan(who).report(now);
+                assert_eq!(backend.send(vec![report]).await, []);
+            }
             Event::IsWrittenOff => backend.loan(who).status = LoanStatus::WrittenOff,
             Event::IsSold => backend.loan(who).status = LoanStatus::Sold,
             Event::WasNeverLate => {
@@ -148,7 +166,14 @@ impl Year {
             Event::LeavesBook => drop(backend.book.remove(&who)),
             Event::DisputesArrears => staff.dispute_arrears(node, who).await,
             Event::DisownsLoans => staff.disown_loans(node, who),
-            Event::WinsDispute => staff.uphold(node, who).await,
+            Event::WinsDispute => staff.resolve(node, who, "UPHELD").await,
+            Event::LosesDispute => staff.resolve(node, who, "REJECTED").await,
+            Event::HasNoTrace => {
+                assert!(self.setup.has_trace(0, who), "the search finds a lender's own customer");
+                assert!(!self.setup.has_trace(lender, who));
+            }
+            Event::CounterIsBackedUp => self.setup.database.back_up(),
+            Event::CounterIsRestored => self.setup.restore_counter().await,
             Event::NodeIsRestored => self.failing = Some(lender),
         }
     }
@@ -179,11 +204,10 @@ impl Year {
     /// Every lender's look-up must give the story's measure, and its stream must agree.
     async fn check_measures(&mut self, day: u16, stories: &[Story]) {
         for (backend, lender) in self.backends.iter().zip(LENDERS) {
-            let measures = backend.look_up(stories.len()).await;
-            for (who, story) in stories.iter().enumerate() {
+            for (who, got) in backend.look_up().await {
+                let story = &stories[who];
                 let place = format!("night {day}, {:?} at {lender}", story.title);
                 let expected = story.measure(day);
-                let got = measures[who];
                 if got != expected {
                     self.mistakes.push(format!("{place}: expected {expected:?}, got {got:?}"));
                 }

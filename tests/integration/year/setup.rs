@@ -1,12 +1,14 @@
-//! The recommended set-up, on stepped clocks: `init --production`, the policy `fast` and a counter in the charter.
+//! The recommended set-up, on stepped clocks: `init --production`, the policy `cautious` and a counter in the charter.
 
 use std::path::Path;
 use std::sync::Arc;
 
-use interlock_counter::{Counter, Limits, Options, Store};
+use interlock_cluster::{Database, Settings};
+use interlock_counter::{Counter, Limits, Memory, Options, Store};
 use interlock_node::CounterKey;
 use interlock_node::system::clock::Clock;
-use interlock_record::{SigningKey, Span, Time, hex};
+use interlock_record::{SigningKey, Span, Time, hex, unhex};
+use interlock_test_support::postgres::Postgres;
 use interlock_test_support::process;
 use interlock_test_support::program::write_secret;
 use interlock_wire::v1::operator_client::OperatorClient;
@@ -17,6 +19,8 @@ use tempfile::TempDir;
 use tonic::transport::Channel;
 
 use crate::consortium::all_connected;
+use crate::importing::person;
+use crate::needles::{contains, files};
 use crate::node::{Node, program};
 use crate::process::reserve_address;
 use crate::{eventually, soon};
@@ -26,6 +30,44 @@ pub(super) const LENDERS: [&str; 5] = ["acme", "bolt", "coin", "dune", "echo"];
 const COUNTER_KEY: [u8; 32] = [5; 32];
 const COUNTER_SIGNING_KEY: [u8; 32] = [6; 32];
 
+/// The counter's database, and its last backup.
+pub(super) enum CounterDatabase {
+    Memory { live: Memory, backup: Memory },
+    Postgres { server: Box<Postgres>, backup: String },
+}
+
+impl CounterDatabase {
+    fn create(&self) -> Store {
+        match self {
+            Self::Memory { live, .. } => Store::Memory(live.clone()),
+            Self::Postgres { server, .. } => {
+                server.create_database("counter").expect("the database is created");
+                let settings =
+                    Settings { url: server.url("counter"), password: None, ca_pem: None };
+                Store::Postgres(
+                    Database::new(&settings).expect("the URL is valid").session().into(),
+                )
+            }
+        }
+    }
+
+    pub(super) fn back_up(&mut self) {
+        match self {
+            Self::Memory { live, backup } => *backup = live.dump(),
+            Self::Postgres { server, backup } => *backup = server.dump("counter").expect("a dump"),
+        }
+    }
+
+    fn restore(&self) {
+        match self {
+            Self::Memory { live, backup } => live.restore(backup),
+            Self::Postgres { server, backup } => {
+                server.restore("counter", backup).expect("the dump is restored")
+            }
+        }
+    }
+}
+
 pub(super) struct Setup {
     pub(super) nodes: Vec<Node>,
     channels: Vec<Channel>,
@@ -33,11 +75,12 @@ pub(super) struct Setup {
     clock: Clock,
     /// It runs in this process, because the program cannot step a counter's clock.
     _counter: Counter,
+    pub(super) database: CounterDatabase,
     dir: TempDir,
 }
 
 impl Setup {
-    pub(super) async fn start(now: Time, store: Store) -> Self {
+    pub(super) async fn start(now: Time, database: CounterDatabase) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
         let mut nodes = found(dir.path());
         let clock = Clock::standing_at(now);
@@ -45,7 +88,7 @@ impl Setup {
             charter: std::fs::read_to_string(dir.path().join("charter.json")).expect("it exists"),
             key_check: CounterKey::new(&COUNTER_KEY).check(),
             signer: Arc::new(SigningKey::from_seed(COUNTER_SIGNING_KEY)),
-            store,
+            store: database.create(),
             limits: Limits::default(),
             clock: clock.clone(),
         };
@@ -57,7 +100,7 @@ impl Setup {
             node.start();
         }
         let channels = connect(&nodes).await;
-        Self { nodes, channels, clock, _counter: counter, dir }
+        Self { nodes, channels, clock, _counter: counter, database, dir }
     }
 
     pub(super) fn now(&self) -> Time {
@@ -92,6 +135,35 @@ impl Setup {
             let request = v1::StepRequest { to: Some(timestamp(to)), after: after.clone() };
             soon("the clock moves", client.step(request)).await.expect("the time is later");
         }
+    }
+
+    /// Restores the counter's backup, and waits until the nodes have resent their entries.
+    pub(super) async fn restore_counter(&self) {
+        self.database.restore();
+        eventually("a node notices the loss", async || {
+            let mut resent = 0;
+            for node in &self.nodes {
+                resent += node.status().await.counter.expect("a counter").resent_entries;
+            }
+            if resent > 0 { Ok(()) } else { Err("nothing was resent".to_owned()) }
+        })
+        .await;
+        // This saves the wait for each node's next poll.
+        for node in &self.nodes {
+            node.ask("activity switch").success();
+        }
+        self.settle().await;
+    }
+
+    /// Whether any file of a lender has the borrower's tag.
+    pub(super) fn has_trace(&self, lender: usize, who: usize) -> bool {
+        let report =
+            self.nodes[0].ask(&format!("report person --id-number {}", person(who))).success();
+        let text = report["identifiers"][0]["tags"][0].as_str().expect("a tag");
+        let tag = unhex(text).expect("hexadecimal digits");
+        files(&self.nodes[lender].home)
+            .iter()
+            .any(|(_, it)| contains(it, &tag) || contains(it, text.as_bytes()))
     }
 
     /// Restores a node from a backup that lacks its latest record. The loss is not acknowledged yet.
@@ -137,7 +209,8 @@ fn found(dir: &Path) -> Vec<Node> {
     }
     run(dir, "key generate --pepper pepper.key");
     write_secret(&dir.join("counter.key"), &hex(&COUNTER_KEY));
-    std::fs::write(dir.join("policy.toml"), run(dir, "policy show fast")).expect("it is writable");
+    std::fs::write(dir.join("policy.toml"), run(dir, "policy show cautious"))
+        .expect("it is writable");
     let files = "--policy policy.toml --pepper pepper.key --counter-key counter.key";
     run(
         dir,

@@ -44,12 +44,12 @@ impl Staff {
         self.act(node, &format!("activity dispute --id-number {} --ground NOT_MINE", person(who)));
     }
 
-    pub(super) async fn uphold(&self, node: &Node, who: usize) {
+    pub(super) async fn resolve(&self, node: &Node, who: usize, outcome: &str) {
         let request = v1::ListDisputesRequest { own_only: true, ..Default::default() };
         let open = owner(node).call(&request).await.expect("the list is returned").disputes;
         let dispute = open.iter().find(|it| it.case_ref == loan_number(who));
         let id = hex(&dispute.expect("the loan is disputed").flag);
-        self.act(node, &format!("dispute resolve {id} --outcome UPHELD --yes"));
+        self.act(node, &format!("dispute resolve {id} --outcome {outcome} --yes"));
     }
 
     /// Runs a command as the clerk, and approves it if it waits.

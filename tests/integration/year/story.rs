@@ -1,5 +1,6 @@
 //! Reads `stories.txt`, and defines its words.
 
+use interlock_record::{Span, Time};
 use interlock_wire::v1::{self, Measure};
 
 use super::setup::LENDERS;
@@ -22,6 +23,7 @@ pub(super) struct Line {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Event {
     Applies,
+    Draws,
     Borrows,
     BorrowsByPassport,
     RepaysByPassport,
@@ -29,6 +31,7 @@ pub(super) enum Event {
     PaysInstalment,
     CatchesUp,
     Repays,
+    RepaysAtDesk,
     IsWrittenOff,
     IsSold,
     WasNeverLate,
@@ -37,6 +40,10 @@ pub(super) enum Event {
     DisputesArrears,
     DisownsLoans,
     WinsDispute,
+    LosesDispute,
+    HasNoTrace,
+    CounterIsBackedUp,
+    CounterIsRestored,
     NodeIsRestored,
 }
 
@@ -64,11 +71,18 @@ impl Event {
                 | Self::DisputesArrears
                 | Self::DisownsLoans
                 | Self::WinsDispute
+                | Self::LosesDispute
+                | Self::RepaysAtDesk
         )
     }
 }
 
 impl Story {
+    /// Whether this lender must never learn of the borrower, and so does not register them.
+    pub(super) fn is_hidden_from(&self, lender: usize) -> bool {
+        self.lines.iter().any(|it| it.event == Some((lender, Event::HasNoTrace)))
+    }
+
     /// The measure after the night of this day.
     pub(super) fn measure(&self, day: u16) -> Measure {
         let past = self.lines.iter().filter(|it| it.day <= day);
@@ -82,12 +96,23 @@ pub(super) fn value(check: &v1::CheckApplicationResponse, key: &str) -> String {
     match key {
         "apply" => check.apply().as_str_name().replace("MEASURE_", ""),
         "applied" => check.counts.expect("the counter answered").lenders.to_string(),
+        "until" => {
+            let start: Time = super::START.parse().expect("a time");
+            let day = |at: Time| at.since(start).micros() / Span::from_days(1).micros();
+            end(check).map_or("unset".to_owned(), |at| day(at).to_string())
+        }
         "loans" => attributes.running_loans.to_string(),
         "late" => attributes.overdue_lenders.to_string(),
         "ever_late" => attributes.overdue.last().expect("a window").lenders.to_string(),
         "repaid" => attributes.repaid_lenders.map_or("unset".to_owned(), |it| it.to_string()),
         _ => panic!("unknown key {key:?}"),
     }
+}
+
+/// When the last of the rules behind a check's measure ends.
+pub(super) fn end(check: &v1::CheckApplicationResponse) -> Option<Time> {
+    let rules = check.activities.iter().filter(|it| it.measure == check.apply);
+    rules.filter_map(|it| interlock_wire::time(&it.until?).ok()).max()
 }
 
 fn line(text: &'static str) -> Line {
@@ -116,6 +141,7 @@ fn line(text: &'static str) -> Line {
 fn event(words: &str) -> Event {
     match words {
         "applies" => Event::Applies,
+        "draws" => Event::Draws,
         "borrows" => Event::Borrows,
         "borrows by passport" => Event::BorrowsByPassport,
         "repays by passport" => Event::RepaysByPassport,
@@ -123,6 +149,7 @@ fn event(words: &str) -> Event {
         "pays an instalment" => Event::PaysInstalment,
         "catches up" => Event::CatchesUp,
         "repays" => Event::Repays,
+        "repays at the desk" => Event::RepaysAtDesk,
         "is written off" => Event::IsWrittenOff,
         "is sold" => Event::IsSold,
         "was never late" => Event::WasNeverLate,
@@ -131,6 +158,10 @@ fn event(words: &str) -> Event {
         "says \"I have paid\"" => Event::DisputesArrears,
         "says \"not my loans\"" => Event::DisownsLoans,
         "wins the dispute" => Event::WinsDispute,
+        "loses the dispute" => Event::LosesDispute,
+        "has no trace" => Event::HasNoTrace,
+        "counter is backed up" => Event::CounterIsBackedUp,
+        "counter is restored" => Event::CounterIsRestored,
         "node is restored" => Event::NodeIsRestored,
         _ => panic!("unknown event {words:?}"),
     }

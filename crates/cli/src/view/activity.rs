@@ -53,7 +53,8 @@ impl Render for Vec<ActivityView> {
 impl Render for LastCheckView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let at = time_or_dash(self.at);
-        writeln!(f, "\nlast check, {at}: {}; {}", self.measure, self.seen.shown())?;
+        let check = if self.drawdown { "drawdown check" } else { "check" };
+        writeln!(f, "\nlast {check}, {at}: {}; {}", self.measure, self.seen.shown())?;
         let shared = self.shared_identifiers.iter().map(|it| (it.id_type.to_string(), it));
         write!(f, "{}{}", self.activities.shown(), SharedTables(shared.collect()))
     }

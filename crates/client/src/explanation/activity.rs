@@ -40,7 +40,12 @@ impl Writer<'_> {
         });
         let reasons = because_of(rules.map(activity_reason).chain(shared).collect())?;
         let time = self.minute_or_dash(check.at);
-        Some(msg!(explain_check_summary, time, measure = name(check.measure), reasons))
+        let measure = name(check.measure);
+        Some(if check.drawdown {
+            msg!(explain_drawdown_summary, time, measure, reasons)
+        } else {
+            msg!(explain_check_summary, time, measure, reasons)
+        })
     }
 
     pub(super) fn counter_problem(&self) -> Option<Message> {

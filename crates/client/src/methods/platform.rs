@@ -36,6 +36,17 @@ impl Client {
         self.call(&request).await.map(Into::into)
     }
 
+    /// Checks the borrower of a running, shared loan before a further drawdown. It counts as no application.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable. After `NO_SUCH_ENTRY`, check an application instead.
+    pub async fn check_drawdown(
+        &self,
+        request: v1::CheckDrawdownRequest,
+    ) -> Result<ApplicationView, Error> {
+        self.call(&request).await.map(Into::into)
+    }
+
     /// Explains a subject's decision at an instant, or now, with all of its flags.
     ///
     /// # Errors

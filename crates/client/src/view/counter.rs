@@ -64,6 +64,9 @@ pub struct LastCheckView {
     pub activities: Vec<ActivityView>,
     /// The other users of the application's phones, cards and devices.
     pub shared_identifiers: Vec<SharedIdentifierView>,
+    /// Whether a drawdown was checked, and not an application.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub drawdown: bool,
 }
 
 /// What a borrower may be told about a check that called for a measure.
@@ -75,6 +78,9 @@ pub struct CheckReasonsView {
     pub activities: Vec<ActivityView>,
     /// The types of the identifiers that other applicants had used too.
     pub shared_id_types: Vec<Term<IdType>>,
+    /// Whether a drawdown was checked, and not an application.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub drawdown: bool,
 }
 
 impl From<v1::SharedIdentifier> for SharedIdentifierView {
@@ -109,6 +115,7 @@ impl From<v1::LastCheck> for LastCheckView {
         let shared = |it: v1::SharedIdentifier| SharedIdentifierView { index: None, ..it.into() };
         Self {
             at: time(check.at),
+            drawdown: check.drawdown,
             measure: Term::from_wire(check.measure),
             seen: check.counts.map(Into::into),
             activities: check.activities.into_iter().map(Into::into).collect(),
@@ -121,6 +128,7 @@ impl From<v1::CheckReasons> for CheckReasonsView {
     fn from(reasons: v1::CheckReasons) -> Self {
         Self {
             at: time(reasons.at),
+            drawdown: reasons.drawdown,
             activities: reasons.activities.into_iter().map(Into::into).collect(),
             shared_id_types: reasons.shared_id_types.into_iter().map(Term::from_wire).collect(),
         }

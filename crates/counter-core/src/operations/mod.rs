@@ -4,6 +4,7 @@
 mod check;
 mod copy;
 mod dispute;
+mod drawdown;
 mod dry_run;
 mod list;
 mod loan;
@@ -21,7 +22,7 @@ use interlock_rules::charter::file::{self, ChainFile};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
-    CallResponse, Entry, Identifier, Loan, MAX_BATCH, Person, Update, time,
+    CallResponse, Check, Drawdown, Entry, Identifier, Loan, MAX_BATCH, Person, Update, time,
 };
 use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
@@ -90,10 +91,11 @@ impl Call {
         self.want_held(rows, query);
         let mut want_person = |person| query.subjects.extend(pseudonyms(identifiers(person)));
         match &self.operation {
-            Operation::Check(check) => {
-                want_person(check.person.as_ref());
-                let person = identifiers(check.person.as_ref());
-                for index in &check.shared {
+            Operation::Check(Check { person, shared, .. })
+            | Operation::Drawdown(Drawdown { person, shared, .. }) => {
+                want_person(person.as_ref());
+                let person = identifiers(person.as_ref());
+                for index in shared {
                     rows.user_search(person).want(&person[*index as usize], query);
                 }
             }
@@ -137,6 +139,7 @@ impl Call {
         }
         match &self.operation {
             Operation::Check(check) => self.check(check, rows, &mut response)?,
+            Operation::Drawdown(drawdown) => response.answer = Some(self.drawdown(drawdown, rows)?),
             Operation::Dispute(dispute) => self.dispute(dispute, rows, &mut response)?,
             Operation::Read(person) => self.read(&person.identifiers, rows, &mut response),
             Operation::Put(put) => {
@@ -220,7 +223,10 @@ impl Call {
             ));
         }
         if feed.trustee.is_some()
-            && matches!(self.operation, Operation::Check(_) | Operation::Dispute(_))
+            && matches!(
+                self.operation,
+                Operation::Check(_) | Operation::Drawdown(_) | Operation::Dispute(_)
+            )
         {
             return Err(refusal(
                 ErrorReason::NotEntitled,
@@ -246,12 +252,18 @@ impl Call {
             rows.consortium.charters.chain().iter().map(|it| it.pepper_epoch).collect();
         let cost = person.iter().map(|it| it.pseudonyms.len().div_ceil(epochs.len() + 1)).sum();
         let (member, budget, at) = (self.member(), self.budget, rows.now);
-        let is_admitted = rows.charge(member, cost, budget)
+        let (limit, used) = match self.operation {
+            Operation::Drawdown(_) => {
+                (budget - budget.div_ceil(5), "the 80% that drawdown checks may use of its")
+            }
+            _ => (budget, "its"),
+        };
+        let is_admitted = rows.charge(member, cost, limit)
             || (matches!(self.operation, Operation::Dispute(_))
                 && rows.charge(&format!("{member}/allowance"), cost, self.dispute_allowance));
         if !is_admitted {
             let why = format!(
-                "{member} has used its daily budget of {budget} identifiers at the counter; it is renewed at midnight UTC"
+                "{member} has used {used} daily budget of {budget} identifiers at the counter; it is renewed at midnight UTC"
             );
             return Err(refusal(ErrorReason::CounterBudgetUsed, why));
         }

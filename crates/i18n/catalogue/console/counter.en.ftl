@@ -1,8 +1,11 @@
 ## The last application check
 
 ui_check_title = Last application check
+ui_drawdown_title = Last drawdown check
 ui_check_verdict = Our last application check, on { $date }, called for this. No measure applies to the account itself.
+ui_drawdown_verdict = Our last drawdown check, on { $date }, called for this. No measure applies to the account itself.
 ui_check_differs = Our last application check, on { $date }, called for “{ $measure }”, before any manual action.
+ui_drawdown_differs = Our last drawdown check, on { $date }, called for “{ $measure }”, before any manual action.
 ui_check_none = The counter has no application check by us on this person. Their applications and loans at other lenders are unknown.
 ui_check_unavailable = The counter is unavailable, so this page omits our shared applications and loans. A check that called for a measure may be missing too. Try again later.
 ui_check_no_measure = The counts called for no measure

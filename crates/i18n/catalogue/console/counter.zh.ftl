@@ -1,8 +1,11 @@
 ## The last application check
 
 ui_check_title = 最近一次申请核查
+ui_drawdown_title = 最近一次提款核查
 ui_check_verdict = 这是本机构 { $date } 核查借款申请的结果。账户本身没有措施。
+ui_drawdown_verdict = 这是本机构 { $date } 核查提款的结果。账户本身没有措施。
 ui_check_differs = 本机构 { $date } 核查借款申请的结果为“{ $measure }”（未计入人工处理）。
+ui_drawdown_differs = 本机构 { $date } 核查提款的结果为“{ $measure }”（未计入人工处理）。
 ui_check_none = 计数服务中没有本机构对此人的申请核查记录，此人在其他机构的申请和借款情况未知。
 ui_check_unavailable = 计数服务暂不可用，本页缺少本机构共享的申请、借款记录，也可能缺少曾触发措施的核查结果，请稍后再试。
 ui_check_no_measure = 统计结果未触发措施

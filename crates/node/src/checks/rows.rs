@@ -26,7 +26,11 @@ pub(crate) fn new_row(at: Time, findings: Option<&v1::LastCheck>, observed_at: T
 /// The counts of a check, and the measure that they called for.
 pub(crate) fn findings_of(row: &CheckRow) -> Option<v1::LastCheck> {
     let findings = v1::LastCheck::decode(row.findings.as_deref()?).ok()?;
-    Some(v1::LastCheck { counts_partial: row.summary.is_partial, ..findings })
+    Some(v1::LastCheck {
+        counts_partial: row.summary.is_partial,
+        drawdown: row.is_drawdown(),
+        ..findings
+    })
 }
 
 /// What a borrower may see of the findings: not how many others have used an identifier.
@@ -37,6 +41,7 @@ pub(crate) fn reasons(check: &v1::LastCheck) -> Option<v1::CheckReasons> {
     shared_id_types.dedup();
     (check.measure() != v1::Measure::None).then(|| v1::CheckReasons {
         at: check.at,
+        drawdown: check.drawdown,
         activities: check
             .activities
             .iter()
@@ -53,6 +58,7 @@ pub(crate) fn recorded_check(row: &CheckRow) -> v1::RecordedCheck {
     v1::RecordedCheck {
         subject: row.subject.clone(),
         case_ref: row.case_ref.clone(),
+        drawdown: row.is_drawdown(),
         at: Some(timestamp(time(row.summary.at))),
         apply: row.summary.measure.map(in_api),
         own_measure: row.summary.own_measure.map(in_api),

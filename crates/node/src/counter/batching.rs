@@ -31,6 +31,8 @@ pub(super) struct InstanceClient {
     waiting: Mutex<Vec<(CallRequest, Reply)>>,
     /// Whether its latest answer to a check came with a mark. An instance of 0.3.0 has neither marks nor batches.
     takes_batches: AtomicBool,
+    /// Whether it has answered a drawdown check. An instance of 0.4.0 refuses a whole batch that contains one.
+    takes_drawdowns: AtomicBool,
 }
 
 impl InstanceClient {
@@ -40,6 +42,7 @@ impl InstanceClient {
             unbatched: Semaphore::new(MAX_UNBATCHED),
             waiting: Mutex::default(),
             takes_batches: AtomicBool::new(false),
+            takes_drawdowns: AtomicBool::new(false),
         })
     }
 
@@ -48,10 +51,12 @@ impl InstanceClient {
         mut request: CallRequest,
     ) -> Result<CallResponse, Status> {
         let is_check = matches!(request.operation, Some(Operation::Check(_)));
+        let is_drawdown = matches!(request.operation, Some(Operation::Drawdown(_)));
+        let may_batch = (is_check && self.takes_batches.load(Relaxed))
+            || (is_drawdown && self.takes_drawdowns.load(Relaxed));
         let permit = self.unbatched.try_acquire();
-        if is_check
+        if may_batch
             && permit.is_err()
-            && self.takes_batches.load(Relaxed)
             && request.encoded_len() <= MAX_CHECK_BYTES
             && let Some(reply) = self.enqueue(&mut request)
         {
@@ -62,6 +67,8 @@ impl InstanceClient {
         let response = Box::pin(self.client.clone().call(request)).await?.into_inner();
         if is_check {
             self.takes_batches.store(response.mark.is_some(), Relaxed);
+        } else if is_drawdown {
+            self.takes_drawdowns.store(true, Relaxed);
         }
         Ok(response)
     }
@@ -106,6 +113,7 @@ impl InstanceClient {
             Err(error) => {
                 // The callers try again, and then send their checks alone, in case the instance was rolled back.
                 self.takes_batches.store(false, Relaxed);
+                self.takes_drawdowns.store(false, Relaxed);
                 for reply in replies {
                     let _ = reply.send(Err(error.clone()));
                 }
@@ -121,7 +129,7 @@ impl InstanceClient {
 #[cfg(test)]
 mod tests {
     use interlock_wire::counter::counter_server::{Counter, CounterServer};
-    use interlock_wire::counter::{Check, CheckBatchResponse, Mark};
+    use interlock_wire::counter::{Check, CheckBatchResponse, Drawdown, Mark};
     use tokio::task::JoinSet;
     use tonic::transport::server::TcpIncoming;
     use tonic::transport::{Endpoint, Server};
@@ -193,6 +201,18 @@ mod tests {
             (0..MAX_BATCH + 9).map(|it| is_batched(client.clone(), it)).collect();
         let batched = checks.join_all().await.into_iter().filter(|it| it.expect("it is answered"));
         assert!(batched.count() >= MAX_BATCH);
+    }
+
+    #[tokio::test]
+    async fn drawdown_checks_are_batched_once_the_instance_has_answered_one() {
+        let client = connect(Echo { is_released: false });
+        client.unbatched.forget_permits(MAX_UNBATCHED);
+        client.takes_batches.store(true, Relaxed);
+        for expected in [false, true] {
+            let operation = Some(Operation::Drawdown(Drawdown::default()));
+            let response = client.call(CallRequest { operation, ..Default::default() }).await;
+            assert_eq!(response.expect("it is answered").known, expected);
+        }
     }
 
     #[tokio::test]

@@ -195,7 +195,7 @@ impl Counter {
         if node.settings.mode == Mode::Simulated {
             return Err(unavailable(SIMULATED));
         }
-        let is_urgent = matches!(operation, Operation::Check(_) | Operation::Read(_));
+        let is_urgent = operation.is_check() || matches!(operation, Operation::Read(_));
         let deadline = Instant::now()
             + self.config.timeout().max(if is_urgent { Duration::ZERO } else { SLOW_TIMEOUT });
         let channels = self.channels.get().expect("the node connects before it serves");
@@ -331,6 +331,9 @@ fn is_outage(error: &Status) -> bool {
 
 /// The innermost cause, which says more than "transport error".
 fn describe(error: &Status) -> String {
+    if error.code() == Code::Unimplemented {
+        return "it does not support this call, and needs an upgrade".to_owned();
+    }
     let causes = std::iter::successors(std::error::Error::source(error), |it| it.source());
     causes.last().map_or_else(|| error.message().to_owned(), ToString::to_string)
 }

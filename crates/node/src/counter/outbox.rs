@@ -139,13 +139,25 @@ impl Counter {
         number: &str,
         ids: &[Vec<u8>],
     ) -> Result<(), Status> {
+        self.await_item(|| outbox_barrier(&node.store, number, ids)).await
+    }
+
+    /// The same for all writes that are queued now.
+    pub(crate) async fn await_queued(&self, node: &CounterContext) -> Result<(), Status> {
+        let last =
+            OutboxRow::read(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))?.last;
+        self.await_item(|| Ok((OutboxRow::read(&node.store)?.sent < last).then_some(last))).await
+    }
+
+    /// `queued` returns the awaited item's number for as long as the store has that item.
+    async fn await_item(
+        &self,
+        queued: impl Fn() -> Result<Option<u64>, LedgerError> + Send,
+    ) -> Result<(), Status> {
         let deadline = Instant::now() + self.config.timeout();
         // The leader knows what it has sent before the store does.
         let is_unsent = |number| !self.sent.borrow().as_ref().is_ok_and(|it| *it >= number);
-        while outbox_barrier(&node.store, number, ids)
-            .map_err(|it| refusal(ErrorReason::StoreFailed, it))?
-            .is_some_and(is_unsent)
-        {
+        while queued().map_err(|it| refusal(ErrorReason::StoreFailed, it))?.is_some_and(is_unsent) {
             if Instant::now() >= deadline {
                 return Err(unavailable(STILL_SENDING));
             }

@@ -3,6 +3,7 @@
 mod check;
 mod counter;
 mod drafts;
+mod drawdown;
 mod feeds;
 mod keeping;
 mod list;
@@ -14,7 +15,7 @@ use std::pin::pin;
 
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{Published, StatementOutcome};
-use interlock_record::{Activity, Time};
+use interlock_record::{Activity, ActivityKind, Time};
 use interlock_wire::v1::activities_server::Activities;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::{Request as Call, Response, Status};
@@ -47,7 +48,18 @@ impl Activities for ActivitiesService {
         call: Call<v1::CheckApplicationRequest>,
     ) -> Reply<v1::CheckApplicationResponse> {
         let origin = person::origin(&call, self.country)?;
-        Ok(Response::new(self.answer_application(call.into_inner(), &origin).await?))
+        self.answer_check(call.into_inner(), ActivityKind::Applied, &origin)
+            .await
+            .map(Response::new)
+    }
+
+    async fn check_drawdown(
+        &self,
+        call: Call<v1::CheckDrawdownRequest>,
+    ) -> Reply<v1::CheckApplicationResponse> {
+        let origin = person::origin(&call, self.country)?;
+        let request = drawdown::as_application(call.into_inner());
+        self.answer_check(request, ActivityKind::Granted, &origin).await.map(Response::new)
     }
 
     async fn record_activity(

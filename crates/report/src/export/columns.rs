@@ -124,7 +124,9 @@ pub(super) const CHECKS: &[Column<Check>] = &[
             let rules = it.activities.iter().map(|rule| rule.kind.to_string());
             rules.chain(it.shared_id_types.iter().map(ToString::to_string))
         });
-        Value::List(reasons.collect())
+        // A column of its own would change the released CSV layout.
+        let kind = it.drawdown.then(|| "DRAWDOWN".to_owned());
+        Value::List(kind.into_iter().chain(reasons).collect())
     }),
     ("expires_at", |it| time(it.expires_at)),
     ("subject", |it| text(&it.subject)),

@@ -74,6 +74,9 @@ pub struct Check {
     pub loans: Option<u32>,
     /// Whether these counts may be too low.
     pub counts_partial: bool,
+    /// Whether a drawdown was checked, and not an application.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub drawdown: bool,
     /// Why the counts called for a measure.
     pub reasons: Option<CheckReasonsView>,
     /// The scorecard attributes, if the answer had them.
@@ -123,6 +126,7 @@ impl From<v1::RecordedCheck> for Check {
             lenders: check.lenders,
             loans: check.loans,
             counts_partial: check.counts_partial,
+            drawdown: check.drawdown,
             reasons: check.reasons.map(Into::into),
             attributes: check.attributes.map(Into::into),
             expires_at: time(check.expires_at),

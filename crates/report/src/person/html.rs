@@ -92,13 +92,20 @@ impl PersonReport {
             (msg!(report_own_measure), part.own_measure.map(Cell::measure)),
             (msg!(report_reasons), listed(reasons)),
             (msg!(report_consortium), Some(Cell::measure(consortium.effective))),
-            (msg!(ui_check_title), self.last_check()),
+            (self.last_check_title(), self.last_check()),
             (msg!(report_protection), protection.map(Cell::words)),
         ]);
         Section::facts(msg!(report_status), facts)
     }
 
-    /// Why the last application check called for a measure, without counts of other people.
+    fn last_check_title(&self) -> Message {
+        match &self.borrower.last_check {
+            Some(check) if check.drawdown => msg!(ui_drawdown_title),
+            _ => msg!(ui_check_title),
+        }
+    }
+
+    /// Why the last check called for a measure, without counts of other people.
     fn last_check(&self) -> Option<Cell> {
         let check = self.borrower.last_check.as_ref()?;
         let reasons = listed(check_reasons(check))?;
@@ -253,7 +260,9 @@ impl PersonReport {
             &self.checks,
             &[
                 (msg!(report_time), &|it| self.time(it.at)),
-                (msg!(report_case), &|it| Cell::text(&it.case_ref)),
+                (msg!(report_case), &|it| {
+                    Cell::text(&it.case_ref).note(it.drawdown.then(|| msg!(report_check_drawdown)))
+                }),
                 (msg!(report_answer), &answer),
                 (msg!(report_content), &findings),
                 (msg!(report_check_own), &|it| {

@@ -11,6 +11,7 @@ mod conflicts;
 mod counter;
 mod disputes;
 mod drafts;
+mod drawdowns;
 mod lists;
 mod loans;
 mod notice;

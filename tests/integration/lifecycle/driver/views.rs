@@ -122,6 +122,7 @@ impl Driver<'_> {
             if !is_redundant || self.op.is_maintenance() {
                 self.check_counted(lender, person).await?;
             }
+            self.check_drawdowns(lender, person).await?;
             if self.op.is_maintenance() && document_suffices {
                 self.check_new_watch(lender, person).await?;
             }

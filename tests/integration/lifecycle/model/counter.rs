@@ -2,9 +2,9 @@
 
 use interlock_wire::v1::Measure;
 
-use super::policy::{DAY, for_activity};
+use super::policy::{DAY, LOAN_WINDOW, for_activity};
 use super::{Api, Model, ends_loan};
-use crate::lifecycle::cast::{Lender, PEOPLE, Person};
+use crate::lifecycle::cast::{Lender, Loan, PEOPLE, Person};
 use crate::lifecycle::history::Op;
 
 /// How long the counter knows that a person has used the phone.
@@ -27,6 +27,13 @@ impl Model {
     /// The measure in the answer to a check. A counter needs rules 3, which split nobody.
     pub(crate) fn checked(&self, lender: Lender, person: Person) -> Measure {
         *Self { sharing: Sharing::Feeds, ..self.clone() }.applied(lender, person).end()
+    }
+
+    /// The loans with which a lender can check a person's drawdown. `None` once loans are older than the policy's
+    /// window, when the model no longer follows them.
+    pub(crate) fn drawable(&self, lender: Lender, person: Person) -> Option<Vec<Loan>> {
+        let own = self.running(person).filter(|it| it.0 == lender);
+        (self.now < LOAN_WINDOW).then(|| own.copied().collect())
     }
 
     /// The counts while the counter lacks one lender's entries.

@@ -1,6 +1,7 @@
 //! What a lending platform's own systems and staff do every day: report, look up, follow.
 
 mod activity;
+mod check_answer;
 mod customers;
 mod demo;
 mod dev;
@@ -27,7 +28,7 @@ pub(crate) enum PlatformCommand {
     /// Check applications against those at other lenders, and record loans.
     #[command(subcommand)]
     Activity(activity::ActivityCommand),
-    /// Report the state of loans, or show it.
+    /// Report the state of loans, show it, or check a drawdown.
     #[command(subcommand)]
     Loan(loan::LoanCommand),
     /// Raise, cure, withdraw, erase or list flags, or protect a victim of identity theft.

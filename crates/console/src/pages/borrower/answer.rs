@@ -54,10 +54,20 @@ impl<'a> Answer<'a> {
             let date = check.at.map(|at| staff.locale.date(at)).unwrap_or_default();
             if is_restricted || !case.account.local.is_empty() {
                 let measure = msg!(ui_measure, measure = check.measure);
-                warnings.push((msg!(ui_check_differs, date, measure), None));
+                let warning = if check.drawdown {
+                    msg!(ui_drawdown_differs, date, measure)
+                } else {
+                    msg!(ui_check_differs, date, measure)
+                };
+                warnings.push((warning, None));
             } else {
                 // "No restriction" would contradict what the applicant was told.
-                (measure, meaning) = (check.measure, msg!(ui_check_verdict, date));
+                measure = check.measure;
+                meaning = if check.drawdown {
+                    msg!(ui_drawdown_verdict, date)
+                } else {
+                    msg!(ui_check_verdict, date)
+                };
             }
         }
         Self {

@@ -1,4 +1,4 @@
-//! The counts in this member's last application check.
+//! The counts in this member's last application or drawdown check.
 
 use askama::Template;
 use interlock_client::Measure;
@@ -15,6 +15,10 @@ pub(super) struct LastCheck {
 }
 
 impl LastCheck {
+    fn title(&self) -> Message {
+        title(&self.check)
+    }
+
     /// Each finding with the measure that it calls for, the most severe first.
     fn reasons(&self) -> Vec<(Term<Measure>, Message)> {
         let rules = self.check.activities.iter().map(|it| (it.measure, activity_reason(it)));
@@ -26,6 +30,10 @@ impl LastCheck {
         reasons.sort_by_key(|(measure, _)| std::cmp::Reverse(*measure));
         reasons
     }
+}
+
+pub(super) fn title(check: &LastCheckView) -> Message {
+    if check.drawdown { msg!(ui_drawdown_title) } else { msg!(ui_check_title) }
 }
 
 /// The number of people, and a line on their lenders and defaults.

@@ -40,7 +40,7 @@ impl History {
         events.extend(disputes(case).chain(reports(case)).chain(actions(staff, case)));
         events.extend(case.last_check().map(|check| Event {
             measure: Some(check.measure).filter(|it| *it != Measure::None),
-            ..Event::new(check.at, "decision", msg!(ui_check_title), [])
+            ..Event::new(check.at, "decision", super::check::title(check), [])
         }));
         // Pushed last, so that a decision is listed above the statement that caused it.
         let decided = case.account.transitions.iter().filter(|it| it.at <= case.account.at);

@@ -1,4 +1,4 @@
-//! This member's application checks, each with its answer. Times are in µs.
+//! This member's application and drawdown checks, each with its answer. Times are in µs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,6 +10,8 @@ use crate::ledger::{CHECKS, Column, Ledger, LedgerError, end_of_prefix};
 
 /// A page has this many rows, and the remaining ones of its last tag.
 const ROWS_PER_PAGE: usize = 512;
+/// The start of every [`CheckRow::drawdown_id`].
+const DRAWDOWN_PREFIX: &[u8] = b"drawdown";
 
 /// One check.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -20,7 +22,7 @@ pub struct CheckRow {
     /// The tag under which the application is recorded.
     #[prost(bytes = "vec", tag = "2")]
     pub subject: Vec<u8>,
-    /// The application's id, or [`Self::unrecorded_id`].
+    /// The application's id, [`Self::unrecorded_id`] or [`Self::drawdown_id`].
     #[prost(bytes = "vec", tag = "3")]
     pub application: Vec<u8>,
     /// The application's number.
@@ -131,6 +133,19 @@ impl CheckRow {
     /// What stands for the id of an application that could not be recorded.
     pub fn unrecorded_id(case_ref: &str) -> StatementId {
         StatementId(Sha256::digest(case_ref).into())
+    }
+
+    /// What stands for the application in a drawdown check. It includes the time, so that each check expires by
+    /// itself. A cluster's leader that runs 0.4.0 would drop a separate field.
+    pub fn drawdown_id(&self) -> StatementId {
+        let mut id = Self::unrecorded_id(&format!("{} {}", self.summary.at, self.case_ref));
+        id.0[..DRAWDOWN_PREFIX.len()].copy_from_slice(DRAWDOWN_PREFIX);
+        id
+    }
+
+    /// Whether it checked a drawdown. `case_ref` is then the number of an earlier loan.
+    pub fn is_drawdown(&self) -> bool {
+        self.application.starts_with(DRAWDOWN_PREFIX)
     }
 
     /// The first eight bytes of a tag.

@@ -103,7 +103,8 @@ impl LoanCheckRow {
         }
         let mut borrower = loan.borrower();
         let tags = borrower.iter().flat_map(|it| it.all.iter().copied());
-        let checks = CheckRow::of_person(ledger, tags, Vec::new(), now)?;
+        let mut checks = CheckRow::of_person(ledger, tags, Vec::new(), now)?;
+        checks.retain(|it| !it.is_drawdown());
         IdentifierTags::retain_personal(&mut borrower);
         // Other people can use the same phone, card or device, so only its number attributes a check under one.
         let is_borrowers = |it: &Self| {
@@ -202,6 +203,8 @@ impl LoanCheckRow {
         let at = self.check.summary.at;
         let is_recent = loan.granted_at().is_some_and(|grant| grant - BEFORE_GRANT.micros() <= at);
         loan.identifiers.iter().any(|it| it.tags.contains(&self.check.subject))
+            // After a rollback, 0.4.0 may have matched a drawdown check.
+            && !self.check.is_drawdown()
             && Some(at) < loan.granted_before()
             && (is_recent || loan.application().is_some() || self.has_loan_number())
     }

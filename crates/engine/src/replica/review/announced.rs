@@ -180,10 +180,11 @@ impl AnnouncedComparison {
     }
 }
 
-/// The times of the recent checks under a tag.
+/// The times of the recent application checks under a tag.
 fn recent_checks(ledger: &dyn Ledger, tag: SubjectTag, at: Time) -> Result<Vec<Time>, LedgerError> {
     let checks = CheckRow::of_person(ledger, [tag], Vec::new(), at)?;
-    let times = checks.iter().filter_map(|it| Time::from_micros(it.summary.at));
+    let applications = checks.iter().filter(|it| !it.is_drawdown());
+    let times = applications.filter_map(|it| Time::from_micros(it.summary.at));
     Ok(times.filter(|it| at < it.plus(REPLAYED)).collect())
 }
 

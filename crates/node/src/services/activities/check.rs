@@ -1,4 +1,5 @@
 //! `CheckApplication`: records an application, and answers with what holds once it is counted.
+//! `CheckDrawdown` takes the same path, but names a loan and records nothing.
 
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::{IdentifierTags, Profile};
@@ -15,8 +16,9 @@ use super::super::{ActivitiesService, ReadContext};
 use super::drafts::{check_encoding, journey, observed_at};
 use super::keeping::{FeedFindings, feed_findings};
 
-/// A validated application.
+/// A validated application or drawdown.
 pub(super) struct Application {
+    /// For a drawdown, the running loan that it names.
     pub activity: Activity,
     /// The identifiers to record it under, that of `activity` first.
     pub recorded: Vec<IdentifierTags>,
@@ -35,10 +37,20 @@ pub(super) struct ApplicantRows {
 }
 
 impl Application {
+    pub(super) fn is_drawdown(&self) -> bool {
+        self.activity.kind == ActivityKind::Granted
+    }
+
+    /// The number of the application, or of a drawdown's running loan.
+    pub(super) fn number(&self) -> &str {
+        self.activity.case_ref.as_deref().unwrap_or_default()
+    }
+
     /// Reads a request, whose identifiers are wiped.
     fn read(
         resolver: &Resolver,
         request: &mut v1::CheckApplicationRequest,
+        kind: ActivityKind,
         latest: Time,
     ) -> Validated<Self> {
         let mut violations = Violations::default();
@@ -65,24 +77,28 @@ impl Application {
             latest,
             &mut violations,
         );
+        let (field, if_missing) = match kind {
+            ActivityKind::Applied => {
+                ("case_ref", "required: with it, an application that is tried again is one")
+            }
+            ActivityKind::Granted => ("loan", "required, but not given"),
+        };
         resolver.check_reference(
-            "case_ref",
+            field,
             &request.case_ref,
             Some(&applicant.borrower),
             &mut violations,
         );
         let case_ref = non_empty(&request.case_ref);
         if case_ref.is_none() {
-            violations
-                .add("case_ref", "required: with it, an application that is tried again is one");
+            violations.add(field, if_missing);
         }
         let journey = journey("journey".into(), &request.journey, &mut violations);
         resolver.check_foreign("journey", &request.journey, None, &mut violations);
         let read = recorded.first().and_then(|it| Some((it.current, it.id_type?))).zip(observed_at);
         let activity = read.and_then(|((subject, id_type), observed_at)| {
-            let kind = ActivityKind::Applied;
             let activity = Activity { subject, id_type, kind, observed_at, case_ref, journey };
-            check_encoding(str::to_owned, &activity, &mut violations)?;
+            check_encoding(|it| it.replace("case_ref", field), &activity, &mut violations)?;
             Some(activity)
         });
         violations.finish(activity.map(|activity| Self {
@@ -117,14 +133,15 @@ fn recorded_under(
 }
 
 impl ActivitiesService {
-    pub(super) async fn answer_application(
+    pub(super) async fn answer_check(
         &self,
         mut request: v1::CheckApplicationRequest,
+        kind: ActivityKind,
         origin: &Origin,
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let resolver = self.resolver(Names::default().applicants(&request.applicant)).await?;
         let mut application =
-            Application::read(&resolver, &mut request, self.latest_observation())?;
+            Application::read(&resolver, &mut request, kind, self.latest_observation())?;
         let (borrower, observed_at) =
             (&application.applicant.borrower, application.activity.observed_at);
         if let Some(tag) = backdated_tag(self, &resolver, borrower, observed_at) {

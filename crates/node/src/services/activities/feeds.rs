@@ -20,6 +20,7 @@ use super::super::person::Origin;
 use super::super::requests::Draft;
 use super::super::{ReadContext, Reply, WriteContext, read_store};
 use super::check::{Application, decide_application, read_applicant};
+use super::drawdown::require_loan_in_feeds;
 use super::in_effect;
 use super::keeping::keep_check;
 use super::list::list_own_activity;
@@ -39,7 +40,10 @@ impl Sharing for FeedSharing<'_> {
         let (node, subject) = (self.0, application.activity.subject);
         let (mut at, mut written, mut not_recorded_reason) = (node.now(), None, String::new());
         let is_simulated = node.settings.mode == Mode::Simulated;
-        if !is_simulated {
+        let is_drawdown = application.is_drawdown();
+        if !is_simulated && is_drawdown {
+            require_loan_in_feeds(node, &application).await?;
+        } else if !is_simulated {
             let draft = Draft::new(
                 0,
                 Statement::Activity(application.activity.clone()),
@@ -62,7 +66,7 @@ impl Sharing for FeedSharing<'_> {
         let response = v1::CheckApplicationResponse {
             // A simulated node records nothing, and counts the application for this answer only.
             counts: read.counts.map(|it| v1::ActivityCounts {
-                lenders: it.lenders + u32::from(is_simulated),
+                lenders: it.lenders + u32::from(is_simulated && !is_drawdown),
                 ..it
             }),
             attributes: read.attributes.take(),
@@ -86,6 +90,7 @@ impl Sharing for FeedSharing<'_> {
             activities: std::mem::take(&mut found.met_rules),
             shared_identifiers: Vec::new(),
             counts_partial: response.counts_partial,
+            drawdown: is_drawdown,
         };
         let row = new_row(at, Some(&findings), application.activity.observed_at);
         keep_check(node, row, &application, &found, &response);

@@ -89,5 +89,10 @@ pub(super) fn keep_check(
     row.summary.is_complete = Some(response.complete);
     row.summary.is_partial |= response.counts_partial;
     row.summary.is_simulated = node.settings.mode == Mode::Simulated;
+    if application.is_drawdown() {
+        row.application = row.drawdown_id().0.to_vec();
+        // Release 0.4.0 takes the row for an application's, but leaves it out of its results without this measure.
+        row.summary.own_measure = None;
+    }
     node.checks.push(row, now);
 }

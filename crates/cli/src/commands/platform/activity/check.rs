@@ -1,22 +1,14 @@
 //! `interlock activity check`.
 
-use std::fmt;
-
 use clap::Args;
-use interlock_client::view::{
-    ActivityView, ApplicantView, ApplicationView, FreshnessView, Hint, SeenView,
-    SharedIdentifierView, Term,
-};
 use interlock_record::{IdType, Measure};
 use interlock_wire::v1;
-use serde::Serialize;
 
-use super::super::lookup::NO_ATTRIBUTES;
-use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, ReadinessArgs, label, report_problems};
-use crate::exit::{Exit, say};
+use super::super::check_answer::AnswerOptions;
+use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, ReadinessArgs};
+use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::view::{Render, Scorecard, SharedTables};
 
 /// Record an application and immediately get the measure to apply.
 ///
@@ -66,47 +58,6 @@ pub(crate) struct Check {
     node: NodeArgs,
 }
 
-#[derive(Debug, Serialize)]
-#[expect(clippy::struct_excessive_bools, reason = "the fields are the JSON format")]
-struct Answer {
-    apply: Term<Measure>,
-    /// The argument that brings it.
-    decided_by: Option<String>,
-    seen: Option<SeenView>,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    counts_unknown: bool,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    counts_partial: bool,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    counts_recovering: bool,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    activities: Vec<ActivityView>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    shared_identifiers: Vec<SharedArgument>,
-    /// Whether all arguments could be looked up.
-    complete: bool,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    verify_identity: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    attributes: Option<Scorecard>,
-    /// The recorded application; empty in simulated mode.
-    activity: String,
-    /// Whether it had been recorded before.
-    known: bool,
-    recorded: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    not_recorded_reason: Option<String>,
-    freshness: FreshnessView,
-}
-
-#[derive(Debug, Serialize)]
-struct SharedArgument {
-    /// The argument that names the identifier.
-    argument: String,
-    #[serde(flatten)]
-    users: SharedIdentifierView,
-}
-
 impl Check {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (applicant, labels) = self.applicant.applicant()?;
@@ -124,78 +75,20 @@ impl Check {
             ..Default::default()
         };
         let node = self.node.connect().await?;
-        let mut response = node.call(&request).await?;
-        let attributes = response.attributes.take().map(Scorecard::from);
-        let v1::CheckApplicationResponse { counts_partial, counts_recovering, .. } = response;
-        let view = ApplicationView::from(response);
-        self.readiness.check(&view.freshness)?;
-        if let Some(reason) = &view.not_recorded_reason {
-            say(&format!(
-                "warning: the application was not recorded ({reason}); repeat this check later so that it counts"
-            ));
-        }
-        let is_well_formed = report_problems(&labels, &view.applicant.identifiers);
-        let ApplicantView { apply, decided_by, complete, verify_identity, .. } = view.applicant;
-        if self.attributes && attributes.is_none() && view.counts.is_some() {
-            say(NO_ATTRIBUTES);
-        }
-        let is_grave = self.at_least.is_some_and(|least| apply >= least);
-        let decided_by = decided_by.map(|index| label(&labels, index));
-        let shared = view.shared_identifiers.into_iter().map(|mut users| SharedArgument {
-            argument: label(&labels, users.index.take().unwrap_or_default()),
-            users,
-        });
-        output.result(&Answer {
-            apply,
-            decided_by,
-            seen: view.counts,
-            counts_unknown: view.counts.is_none(),
-            counts_partial,
-            counts_recovering,
-            activities: view.activities,
-            shared_identifiers: shared.collect(),
-            complete,
-            verify_identity,
-            attributes,
-            activity: view.activity,
-            known: view.known,
-            recorded: view.recorded,
-            not_recorded_reason: view.not_recorded_reason,
-            freshness: view.freshness,
-        })?;
-        if !is_well_formed {
-            return Ok(Exit::Refused);
-        }
-        Ok(if is_grave { Exit::No } else { Exit::Done })
+        let response = node.call(&request).await?;
+        let options = AnswerOptions {
+            labels,
+            at_least: self.at_least,
+            attributes: self.attributes,
+            readiness: self.readiness,
+            warning: not_recorded,
+        };
+        options.print(response, output)
     }
 }
 
-impl fmt::Display for Answer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let by = self.decided_by.as_ref().map(|by| format!(", by {by}")).unwrap_or_default();
-        writeln!(f, "apply {}{by}", self.apply)?;
-        let again = if self.known { "; this application was recorded before" } else { "" };
-        writeln!(f, "{}{again}", self.seen.shown())?;
-        let shared = self.shared_identifiers.iter().map(|it| (it.argument.clone(), &it.users));
-        write!(f, "{}{}", self.activities.shown(), SharedTables(shared.collect()))?;
-        if self.verify_identity {
-            writeln!(f, "{}", Hint::VerifyIdentity)?;
-        }
-        if self.counts_partial {
-            writeln!(
-                f,
-                "the counts are partial: some lenders' applications and loans may be missing"
-            )?;
-        }
-        if self.counts_recovering {
-            writeln!(f, "the counter is recovering lost entries: check again in a few minutes")?;
-        }
-        if !self.complete {
-            writeln!(f, "not everything could be looked up: the measure may be too mild")?;
-        }
-        if let Some(attributes) = &self.attributes {
-            writeln!(f, "\n{}", attributes.shown())?;
-        }
-        write!(f, "\n{}", self.freshness.shown())
-    }
+fn not_recorded(reason: &str) -> String {
+    format!(
+        "warning: the application was not recorded ({reason}); repeat this check later so that it counts"
+    )
 }

@@ -1,5 +1,6 @@
 //! `interlock loan`: reporting the state of this member's loans.
 
+mod check;
 mod import;
 mod report;
 mod show;
@@ -15,6 +16,7 @@ pub(crate) enum LoanCommand {
     Report(Box<report::Report>),
     Import(import::Import),
     Show(show::Show),
+    Check(Box<check::Check>),
 }
 
 impl LoanCommand {
@@ -23,6 +25,7 @@ impl LoanCommand {
             Self::Report(command) => command.run(output).await,
             Self::Import(command) => command.run(output).await,
             Self::Show(command) => command.run(output).await,
+            Self::Check(command) => command.run(output).await,
         }
     }
 }

@@ -7,7 +7,7 @@ use interlock_record::{ActivityKind, Measure, StatementId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{Answer, CallResponse, Check};
 use interlock_wire::{ErrorReason, refusal, time, timestamp, v1};
-use tonic::Status;
+use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
 use super::super::check::{Application, decide_application, read_applicant};
@@ -35,7 +35,7 @@ impl CounterSharing<'_> {
         let (response, mut answer) = match asked {
             Ok(answered) => answered,
             // Released clients always accept an unrecorded application, and read absent counts as zero.
-            Err(error) if application.allows_unknown_counts => {
+            Err(error) if application.allows_unknown_counts && error.code() != Code::NotFound => {
                 let response = v1::CheckApplicationResponse {
                     not_recorded_reason: error.get_details_error_info().ok_or(error)?.reason,
                     complete: false,
@@ -84,7 +84,7 @@ impl CounterSharing<'_> {
             counts: answer.counts,
             activity: response.id,
             known: response.known,
-            recorded: Some(true),
+            recorded: Some(!application.is_drawdown()),
             attributes: read.attributes.take().map(|of_flags| v1::Attributes {
                 running_loans: counted.running_loans,
                 applied: counted.applied,
@@ -133,7 +133,7 @@ impl CounterSharing<'_> {
         application: &Application,
         profile: &Profile,
     ) -> Vec<(StatementId, SubjectTag)> {
-        let case = application.activity.case_ref.as_deref().unwrap_or_default();
+        let case = application.number();
         let tags = profile.tags.iter().map(|it| it.tag);
         let ids = self.counter.key.ids(self.node.me, ActivityKind::Applied, case, tags.clone());
         ids.iter().filter_map(|id| StatementId::from_slice(id)).zip(tags).collect()
@@ -197,7 +197,7 @@ impl CounterSharing<'_> {
     ) -> Result<(CallResponse, Answer), Status> {
         let (Self { node, counter }, Application { activity, recorded, .. }) = (self, application);
         node.sandbox.disturb_counter(application.applicant.borrower.tags())?;
-        if origin.is_always_audited() {
+        if origin.is_always_audited() && !application.is_drawdown() {
             let write = entries::only_audited(
                 "ACTIVITY",
                 activity.subject,
@@ -212,22 +212,26 @@ impl CounterSharing<'_> {
                 shared.push(index);
             }
         }
-        let borrower = [recorded, &profile.identifiers[profile.given..]].concat();
-        let draft = counter.key.draft(node.me, activity, &borrower, "");
-        let number = activity.case_ref.as_deref().unwrap_or_default();
-        Box::pin(self.send_earlier_writes(origin, number, &draft.ids)).await?;
         let (at, mut exempt) = (node.now(), shared.clone());
         exempt.retain(|index| {
             let own = self.manual_limit(profile, at, |it| it == *index as usize);
             own.min(most_for_person) < Measure::Review
         });
-        let check = Check {
-            person: Some(person),
-            application: Some(draft),
-            shared,
-            exempt: exempt.clone(),
+        let number = application.number();
+        let mut response = if application.is_drawdown() {
+            Box::pin(self.ask_drawdown(number, profile, person, shared)).await?
+        } else {
+            let borrower = [recorded, &profile.identifiers[profile.given..]].concat();
+            let draft = counter.key.draft(node.me, activity, &borrower, "");
+            Box::pin(self.send_earlier_writes(origin, number, &draft.ids)).await?;
+            let check = Check {
+                person: Some(person),
+                application: Some(draft),
+                shared,
+                exempt: exempt.clone(),
+            };
+            counter.call(&node.counter_context, Operation::Check(check)).await?
         };
-        let mut response = counter.call(&node.counter_context, Operation::Check(check)).await?;
         let answer =
             response.answer.take().filter(|it| it.counts.is_some() && it.attributes.is_some());
         let answer =
@@ -245,6 +249,7 @@ impl Counter {
             measure: measure_number(measure.unwrap_or(Measure::None)),
             counts: answer.counts,
             counts_partial: answer.is_partial || answer.is_recovering,
+            drawdown: false,
             activities: answer.rules.into_iter().filter_map(|it| it.account).collect(),
             shared_identifiers: answer
                 .shared

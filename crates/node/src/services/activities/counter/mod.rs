@@ -3,6 +3,7 @@
 //! feeds, where it is closed and disputed too, but never counted together with the counter's.
 
 mod check;
+mod drawdown;
 mod entries;
 mod erased;
 mod person;

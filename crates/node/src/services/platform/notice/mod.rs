@@ -74,6 +74,11 @@ impl Notice<'_> {
             measure(part.measure())
         };
         let mut lines = match reported {
+            None if part.last_check.as_ref().is_some_and(|it| it.drawdown)
+                && !self.is_restricted() =>
+            {
+                vec![msg!(notice_applies_to_drawdowns, lender)]
+            }
             None if part.last_check.is_some() && !self.is_restricted() => {
                 vec![msg!(notice_applies_to_account, lender)]
             }
@@ -158,9 +163,15 @@ impl Notice<'_> {
         }
     }
 
-    /// Why the latest application was checked more closely. The other users of an identifier are not counted.
+    /// Why the last application or drawdown was checked more closely. The other users of an identifier are not counted.
     fn last_check(&self, check: &v1::CheckReasons) -> Vec<Message> {
-        let mut lines = vec![msg!(notice_check, date = self.day(&check.at.unwrap_or_default()))];
+        let date = self.day(&check.at.unwrap_or_default());
+        let opening = if check.drawdown {
+            msg!(notice_drawdown_check, date)
+        } else {
+            msg!(notice_check, date)
+        };
+        let mut lines = vec![opening];
         lines.extend(check.activities.iter().map(|account| self.borrowing(account)));
         lines.extend(
             (!check.activities.is_empty() && self.part.activities.is_empty())

@@ -1,0 +1,214 @@
+//! Drawdown checks: who may be asked about, what is counted, and what the node keeps.
+
+use futures_util::future::join_all;
+use interlock_node::system::clock::now;
+use interlock_wire::v1::{self, IdType, Measure};
+use serde_json::json;
+
+use super::checks::{exported, letter};
+use super::losses::{database, has_copied};
+use super::{
+    Backing, Rig, about, application, check, counts, found, identifier, on_both_stores, report,
+};
+use crate::eventually;
+use crate::hostile::reason;
+use crate::importing::day;
+use crate::node::Node;
+
+const PASSPORT: &str = "USA910239241";
+
+on_both_stores! {
+    full: drawdown_checks_leave_a_fifth_of_the_budget;
+}
+
+/// Names the loan that [`report`] shares.
+fn drawdown(who: usize, more: &[(IdType, &str)]) -> v1::CheckDrawdownRequest {
+    v1::CheckDrawdownRequest {
+        applicant: application(who, "", more).applicant,
+        loan: format!("L-{who}"),
+        ..Default::default()
+    }
+}
+
+/// The answer, or the reason of the refusal.
+async fn ask(
+    node: &Node,
+    request: v1::CheckDrawdownRequest,
+) -> Result<v1::CheckApplicationResponse, String> {
+    let answer = node.activities().await.check_drawdown(request).await;
+    answer.map(tonic::Response::into_inner).map_err(|it| reason(&it))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_running_shared_loan_is_required_at_the_counter() {
+    let rig = Rig::new(found(2), Backing::Memory).run().await;
+    requires_a_loan(rig.node(0), rig.node(1)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_running_shared_loan_is_required_in_the_feeds() {
+    let consortium = found(2).run(2).await;
+    requires_a_loan(&consortium.nodes[0], &consortium.nodes[1]).await;
+}
+
+async fn requires_a_loan(acme: &Node, bolt: &Node) {
+    let phone = [(IdType::Phone, "13912345678")];
+    report(acme, 1, "CURRENT --phone 13912345678");
+    about(acme, 2, "activity record --kind GRANTED --case-ref L-2");
+    for who in [1, 2, 1] {
+        let answer = ask(acme, drawdown(who, &[])).await.expect("the loan runs");
+        assert_eq!(answer.counts.map(|it| (it.lenders, it.loans)), Some((0, 1)));
+        assert!(answer.complete && answer.recorded == Some(false) && answer.activity.is_empty());
+    }
+    assert_eq!(counts(bolt, 1).await.0, 1, "only bolt's own application counts");
+
+    about(acme, 2, "activity close --case-ref L-2");
+    report(acme, 3, "CURRENT");
+    report(acme, 3, "SETTLED");
+    let current = format!("--as-of {} --status CURRENT", now());
+    about(acme, 4, &format!("loan report L-4 {current}"));
+    about(
+        acme,
+        5,
+        &format!("loan report L-5 {current} --record-activity --granted-at {}", day(1_200)),
+    );
+    report(bolt, 6, "CURRENT");
+    check(acme, 7, &[]).await;
+    for (what, who, loan, expected) in [
+        ("unknown", 1, "L-0", "NO_SUCH_ENTRY"),
+        ("closed", 2, "L-2", "NO_SUCH_ENTRY"),
+        ("settled", 3, "L-3", "NO_SUCH_ENTRY"),
+        ("unshared", 4, "L-4", "NO_SUCH_ENTRY"),
+        ("too old", 5, "L-5", "NO_SUCH_ENTRY"),
+        ("another lender's", 6, "L-6", "NO_SUCH_ENTRY"),
+        ("an application", 7, "A-7", "NO_SUCH_ENTRY"),
+        ("of another user of the phone", 7, "L-1", "NO_SUCH_ENTRY"),
+        ("empty", 1, "", "BAD_REQUEST"),
+        ("too long", 1, "L".repeat(300).as_str(), "BAD_REQUEST"),
+    ] {
+        let request = v1::CheckDrawdownRequest {
+            loan: loan.to_owned(),
+            allow_unknown_counts: true,
+            ..drawdown(who, &phone)
+        };
+        assert_eq!(ask(acme, request).await.expect_err(what), expected, "{what}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_the_identifiers_that_belong_to_the_borrower_are_counted() {
+    let rig = Rig::new(found(2), Backing::Memory).run().await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let more = [(IdType::Device, "tablet-7"), (IdType::Passport, PASSPORT)];
+    for who in 2..=8 {
+        check(bolt, who, &more[..1]).await;
+    }
+    bolt.ask(&format!("activity record --kind GRANTED --case-ref P --passport {PASSPORT}"))
+        .success();
+    report(acme, 1, "CURRENT");
+    let seen = async || {
+        let it = ask(acme, drawdown(1, &more)).await.expect("the loan runs");
+        (
+            it.apply(),
+            it.counts.expect("counts").loans,
+            it.shared_identifiers.len(),
+            it.counts_partial,
+        )
+    };
+    assert_eq!(seen().await, (Measure::None, 1, 0, true));
+    check(acme, 1, &more[..1]).await;
+    report(acme, 1, &format!("CURRENT --passport {PASSPORT}"));
+    assert_eq!(seen().await, (Measure::Review, 2, 1, false));
+
+    // The loan's entry is under the identity number.
+    report(bolt, 1, "CURRENT");
+    let mut request = drawdown(1, &[]);
+    request.applicant.get_or_insert_default().identifiers =
+        vec![identifier(IdType::Passport, PASSPORT)];
+    assert_eq!(ask(acme, request).await.map(|it| it.apply()), Ok(Measure::ReduceLimit));
+}
+
+async fn drawdown_checks_leave_a_fifth_of_the_budget(backing: Backing) {
+    let mut rig = Rig::new(found(1), backing).stepped();
+    rig.options.limits.daily_budget = 50;
+    let rig = rig.run().await;
+    let acme = rig.node(0);
+    report(acme, 1, "CURRENT");
+    ask(acme, drawdown(1, &[])).await.expect("the loan runs");
+    let answers = join_all((0..45).map(|_| ask(acme, drawdown(1, &[])))).await;
+    let refusals: Vec<_> = answers.into_iter().filter_map(Result::err).collect();
+    assert_eq!(refusals, ["COUNTER_BUDGET_USED"; 6]);
+    for who in 0..10 {
+        check(acme, who, &[]).await;
+    }
+    assert_eq!(super::refusal(acme).await, "COUNTER_BUDGET_USED");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_loan_that_the_counter_lacks_for_now_is_not_refused_as_unknown() {
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    has_copied(rig.node(0)).await;
+    let dump = database(&rig).dump();
+    rig.stop_counter().await;
+    report(rig.node(0), 1, "CURRENT");
+    assert_eq!(
+        ask(rig.node(0), drawdown(1, &[])).await.expect_err("an outage"),
+        "COUNTER_UNAVAILABLE"
+    );
+    let answer = about(rig.node(0), 1, "loan check L-1 --allow-unknown-counts");
+    assert_eq!(
+        json!([answer["counts_unknown"], answer["complete"], answer["seen"]]),
+        json!([true, false, null])
+    );
+
+    rig.start_counter().await;
+    let is_answered = async || {
+        let answer = ask(rig.node(0), drawdown(1, &[])).await;
+        answer.map(drop).inspect_err(|it| assert_eq!(it, "COUNTER_UNAVAILABLE"))
+    };
+    eventually("the outbox is sent", is_answered).await;
+    has_copied(rig.node(0)).await;
+    database(&rig).restore(&dump);
+    eventually("the loan is sent again", is_answered).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_borrower_gets_the_reasons_and_results_have_no_application() {
+    let rig = Rig::new(found(2), Backing::Memory).run().await;
+    let acme = rig.node(0);
+    report(acme, 1, "CURRENT");
+    report(rig.node(1), 1, "CURRENT");
+    assert_eq!(about(acme, 1, "loan check L-1")["apply"], "REDUCE_LIMIT");
+    let text = letter(acme, 1, None).await;
+    assert!(text.contains("When we checked your drawdown") && text.contains("dispute"), "{text}");
+    assert_eq!(about(acme, 1, "explain")["last_check"]["drawdown"], true);
+    assert_eq!(about(acme, 1, "report person")["checks"][0]["drawdown"], true);
+    assert_eq!(exported(acme, "L-1", &["reasons"]), json!([[["DRAWDOWN", "GRANTED"]]]));
+
+    // The next loan belongs to this application, although the drawdown check is later.
+    check(acme, 1, &[]).await;
+    about(acme, 1, "loan check L-1");
+    about(
+        acme,
+        1,
+        &format!("loan report L-2 --status CURRENT --as-of {0} --granted-at {0}", now()),
+    );
+    let mut client =
+        v1::reports_client::ReportsClient::new(acme.channel().await.expect("it listens"));
+    let mut parts = client
+        .report_results(v1::ReportResultsRequest::default())
+        .await
+        .expect("it answers")
+        .into_inner();
+    let mut results = v1::LenderResults::default();
+    while let Some(part) = parts.message().await.expect("a part") {
+        results = part.results.unwrap_or_default();
+    }
+    let applications: u64 = results.measures.iter().map(|it| it.applications).sum();
+    let matched: u64 = results
+        .measures
+        .iter()
+        .filter_map(|it| Some(it.loans.as_ref()?.immature.as_ref()?.count))
+        .sum();
+    assert_eq!((applications, results.unusable_applications, matched), (1, 0, 1));
+}

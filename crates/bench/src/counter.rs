@@ -3,6 +3,7 @@
 
 mod database;
 mod deployment;
+mod drawdowns;
 
 use std::path::PathBuf;
 
@@ -13,8 +14,9 @@ use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::{self, subject::By};
 use tonic::transport::Channel;
 
-use self::database::Database;
+pub(crate) use self::database::Database;
 use self::deployment::Deployment;
+pub(crate) use self::deployment::set_up_counter;
 use crate::borrowers::Borrower;
 use crate::callers::Caller;
 use crate::harness::{Measured, Schedule};
@@ -88,6 +90,15 @@ impl Counter {
         let floor = with_few.micros(format!("  floor: {few} entries"), "µs/check");
         let name = format!("{many} entries, {CALLERS} callers, sustained");
         rows.extend([with_many.micros(name, "µs/check").beside(&floor).aim("<= 1.5"), floor]);
+
+        let cases = [
+            small.drawdowns(CALLERS, few).await?,
+            small.case(CALLERS, Device::None).await?,
+            small.drawdowns(1, few).await?,
+            small.case(1, Device::None).await?,
+        ];
+        let names = ["a drawdown check", "an application check"].map(str::to_owned);
+        rows.extend(growth(&names, &schedule.compare(cases).await?, "<= 1"));
 
         small.fill(few, Device::Spreading).await?;
         let cases = [

@@ -47,6 +47,12 @@ impl From<Channel> for Link {
     }
 }
 
+impl Link {
+    pub(crate) fn request<T>(&self, message: T) -> Request<T> {
+        request(message, self.token.as_ref())
+    }
+}
+
 fn request<T>(message: T, token: Option<&MetadataValue<Ascii>>) -> Request<T> {
     let mut request = Request::new(message);
     if let Some(token) = token {
@@ -311,11 +317,12 @@ pub(crate) async fn in_force(channel: Channel, borrower: Borrower) -> anyhow::Re
 }
 
 /// `CheckApplication` for new borrowers.
-pub(crate) struct Applications(ActivitiesClient<Channel>);
+pub(crate) struct Applications(ActivitiesClient<Channel>, Link);
 
 impl Applications {
-    pub(crate) fn new(channel: Channel) -> Self {
-        Self(ActivitiesClient::new(channel))
+    pub(crate) fn new(link: impl Into<Link>) -> Self {
+        let link = link.into();
+        Self(ActivitiesClient::new(link.channel.clone()), link)
     }
 }
 
@@ -330,6 +337,7 @@ impl Caller for Applications {
                 case_ref: borrower.case_ref(),
                 ..Default::default()
             };
+            let request = self.1.request(request);
             if let Some(answer) = attempts.settle(self.0.check_application(request).await).await? {
                 break answer;
             }

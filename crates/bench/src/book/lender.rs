@@ -8,19 +8,22 @@ use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::ensure;
 use interlock_node::system::clock;
+use interlock_test_support::process::Process;
+use interlock_torture::consortium::settled;
+use interlock_wire::v1::Role;
 use interlock_wire::v1::loans_client::LoansClient;
+use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::stepping_client::SteppingClient;
 use interlock_wire::{timestamp, v1};
 use tokio::task::JoinSet;
 use tokio::time::{interval, sleep};
-use tonic::transport::Channel;
 
 use super::loans::{Loan, LoanSink, Loans};
-use crate::api::connect;
 use crate::callers::Caller as _;
+use crate::counter::set_up_counter;
 use crate::cpu::proc_value;
 use crate::harness::{Budget, Case, Turn};
-use crate::load::{Applications, BATCH_CALLERS};
+use crate::load::{Applications, BATCH_CALLERS, Link};
 use crate::loans::overdue;
 use crate::own_node::{Notice, OwnNode, Tcp, found};
 
@@ -34,26 +37,35 @@ const IDLE_CHECKS: f64 = 1_000.0;
 /// How often the clock is moved under load.
 const STEP_EVERY: Duration = Duration::from_millis(100);
 
-/// When a node signs a new flag for unchanged arrears.
-#[derive(Debug, Clone, Copy)]
-pub(super) enum Renewal {
-    Periodic,
-    EveryReport,
+/// A node's configuration, and what it shares.
+#[derive(Clone, Copy)]
+pub(super) enum Setup<'a> {
+    /// Without `renew_every` or a counter.
+    Minimal,
+    /// With `renew_every`.
+    Feeds,
+    /// Also with a counter, on the database at this URL.
+    Counter(&'a str),
+    /// The same, and the reports share their loans.
+    Sharing(&'a str),
 }
 
 pub(super) struct Lender {
     node: OwnNode,
+    _counter: Option<Process>,
     loans: Loans,
     reports: Reports,
     /// Checks and the clock do not share the nightly job's connection.
-    online: Channel,
+    online: Link,
     night: Cell<u32>,
     now: Cell<SystemTime>,
 }
 
 #[derive(Clone)]
 struct Reports {
-    client: LoansClient<Channel>,
+    link: Link,
+    /// The grant date, if the loans are shared.
+    shared_since: Option<SystemTime>,
     flags: Arc<AtomicU64>,
 }
 
@@ -62,26 +74,74 @@ impl Lender {
         program: &Path,
         directory: &Path,
         loans: Loans,
-        renewal: Renewal,
+        setup: Setup<'_>,
     ) -> anyhow::Result<Self> {
         let consortium = found(program, directory, 1, Notice::Default)?;
         let (file, now) = (consortium.nodes[0].home.join("node.toml"), clock::now());
-        let settings = match renewal {
-            Renewal::Periodic => format!("[loans]\nrenew_every = \"{RENEW_EVERY_DAYS}d\"\n"),
-            Renewal::EveryReport => String::new(),
+        let settings = match setup {
+            Setup::Minimal => String::new(),
+            _ => format!("[loans]\nrenew_every = \"{RENEW_EVERY_DAYS}d\"\n"),
         };
         let config = without_section(&std::fs::read_to_string(&file)?, "[loans]");
         std::fs::write(file, format!("{config}\n[clock]\nstands_at = \"{now}\"\n{settings}"))?;
-        let node = OwnNode::start(consortium, Tcp::Plain).await?;
-        let client = LoansClient::new(connect(&node.url()).await?);
-        Ok(Self {
-            reports: Reports { client, flags: Arc::default() },
-            online: connect(&node.url()).await?,
-            night: Cell::new(0),
-            now: Cell::new(timestamp(now).try_into()?),
+        let mut counter = None;
+        if let Setup::Counter(url) | Setup::Sharing(url) = setup {
+            let home = &consortium.nodes[0].home;
+            counter = Some(Process::start(
+                &mut set_up_counter(program, home, url)?,
+                home.join("counter.log"),
+            )?);
+        }
+        let node = OwnNode::start(consortium, Tcp::Tls).await?;
+        let token = node.token(&[Role::Flag, Role::Apply, Role::Lookup, Role::Operate]).await?;
+        let online = Link {
+            channel: node.tcp.connect().await?,
+            token: Some(format!("Bearer {token}").parse()?),
+        };
+        let now: SystemTime = timestamp(now).try_into()?;
+        let reports = Reports {
+            link: Link { channel: node.tcp.connect().await?, ..online.clone() },
+            shared_since: matches!(setup, Setup::Sharing(_)).then_some(now),
+            flags: Arc::default(),
+        };
+        let this = Self {
             node,
+            _counter: counter,
             loans,
+            reports,
+            online,
+            night: Cell::new(0),
+            now: Cell::new(now),
+        };
+        this.settle().await?;
+        Ok(this)
+    }
+
+    /// Reports the book without checks, and returns the node's CPU seconds since its start.
+    pub(super) async fn night_without_checks(&self) -> anyhow::Result<f64> {
+        tokio::select! {
+            turn = self.send_book() => turn?,
+            error = self.run_clock() => return Err(error),
+        };
+        self.advance(DAY).await?;
+        self.settle().await?;
+        Ok(self.node.process().cpu_time()?.as_secs_f64())
+    }
+
+    /// Waits until the counter has everything, and the node is idle.
+    async fn settle(&self) -> anyhow::Result<()> {
+        let mut client = OperatorClient::new(self.online.channel.clone());
+        settled("the counter has caught up", async || {
+            let status = client.get_status(self.online.request(v1::GetStatusRequest {})).await?;
+            let counter = status.into_inner().counter;
+            ensure!(
+                counter.as_ref().is_none_or(|it| it.keeps_history && !it.copying && it.unsent == 0),
+                "{counter:?}"
+            );
+            Ok(())
         })
+        .await?;
+        self.node.process().idle().await
     }
 
     /// Reports the book for this many nights, without measuring.
@@ -125,11 +185,15 @@ impl Lender {
 
     /// Reports every loan, and lets a day's timers fire.
     async fn report_book(&self) -> anyhow::Result<Turn> {
-        let night = self.night.replace(self.night.get() + 1);
-        let callers = vec![self.reports.clone(); BATCH_CALLERS];
-        let turn = self.with_checks(self.loans.send(&callers, night, self.now.get())).await?;
+        let turn = self.with_checks(self.send_book()).await?;
         self.advance(DAY).await?;
         Ok(turn)
+    }
+
+    async fn send_book(&self) -> anyhow::Result<Turn> {
+        let night = self.night.replace(self.night.get() + 1);
+        let callers = vec![self.reports.clone(); BATCH_CALLERS];
+        self.loans.send(&callers, night, self.now.get()).await
     }
 
     /// Checks applications and keeps the clock running until a load ends.
@@ -171,16 +235,21 @@ impl Lender {
     async fn advance(&self, by: Duration) -> anyhow::Result<()> {
         self.now.set(self.now.get() + by);
         let request = v1::StepRequest { to: Some(self.now.get().into()), after: Vec::new() };
-        SteppingClient::new(self.online.clone()).step(request).await?;
+        SteppingClient::new(self.online.channel.clone()).step(self.online.request(request)).await?;
         Ok(())
     }
 }
 
 impl LoanSink for Reports {
     async fn store(&mut self, loans: Vec<Loan>, as_of: SystemTime) -> anyhow::Result<()> {
-        let reports = loans.iter().map(|it| report(it, as_of)).collect();
-        let request = v1::ReportLoansRequest { loans: reports, ..Default::default() };
-        let outcomes = self.client.report_loans(request).await?.into_inner().outcomes;
+        let reports = loans.iter().map(|it| v1::LoanReport {
+            record_activity: self.shared_since.is_some(),
+            granted_at: self.shared_since.map(Into::into),
+            ..report(it, as_of)
+        });
+        let request = v1::ReportLoansRequest { loans: reports.collect(), ..Default::default() };
+        let mut client = LoansClient::new(self.link.channel.clone());
+        let outcomes = client.report_loans(self.link.request(request)).await?.into_inner().outcomes;
         ensure!(outcomes.len() == loans.len(), "expected an outcome for each loan");
         let failed = outcomes.iter().find(|it| it.result() != v1::LoanResult::Applied);
         ensure!(failed.is_none(), "a report was not applied: {failed:?}");

@@ -27,14 +27,14 @@ const SETTINGS: [(&str, &str); 7] = [
 const INSERT: &str = "INSERT INTO applications (id_number, case_ref) VALUES ($1, $2)";
 const COUNT: &str = "SELECT count(*) FROM applications WHERE id_number = $1";
 
-pub(super) struct Database {
+pub(crate) struct Database {
     server: Postgres,
     processes: Processes,
 }
 
 impl Database {
     /// Starts the server, with this many applications in the floor's table.
-    pub(super) fn start(directory: &Path, applications: u64) -> anyhow::Result<Self> {
+    pub(crate) fn start(directory: &Path, applications: u64) -> anyhow::Result<Self> {
         let (server, processes) = start_with(directory, &SETTINGS)?;
         let table = format!(
             "CREATE TABLE applications (
@@ -54,7 +54,7 @@ impl Database {
     }
 
     /// Creates an empty database, and returns its URL.
-    pub(super) fn create(&self, name: &str) -> anyhow::Result<String> {
+    pub(crate) fn create(&self, name: &str) -> anyhow::Result<String> {
         self.server.create_database(name)?;
         Ok(self.server.url(name))
     }
@@ -64,6 +64,12 @@ impl Database {
         self.server.sql(name, "VACUUM ANALYZE")?;
         self.server.sql(name, "CHECKPOINT")?;
         Ok(())
+    }
+
+    /// Makes a checkpoint, and returns the bytes of write-ahead log so far.
+    pub(crate) fn checkpoint(&self) -> anyhow::Result<f64> {
+        self.server.sql(PLAIN, "CHECKPOINT")?;
+        Ok(self.server.sql(PLAIN, "SELECT pg_current_wal_lsn() - '0/0'")?.trim().parse()?)
     }
 
     /// Copies a counter's rows under other keys, which are spread like real ones. No check reads a copy.

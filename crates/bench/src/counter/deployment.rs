@@ -1,5 +1,6 @@
 //! One node and one counter process, with a database of their own.
 
+use std::path::Path;
 use std::process::Command;
 
 use interlock_node::CounterKey;
@@ -10,6 +11,7 @@ use interlock_torture::consortium::settled;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 
 use super::database::Database;
+use super::drawdowns::Drawdowns;
 use super::{CALLERS, Checks, Device};
 use crate::callers::{Caller as _, calling, drive};
 use crate::cpu::Processes;
@@ -18,6 +20,36 @@ use crate::own_node::{Notice, OwnNode, Site, Tcp, found, reserve_address};
 
 const COUNTER_KEY: [u8; 32] = [5; 32];
 const SIGNING_SEED: [u8; 32] = [6; 32];
+
+/// Gives the node in `home` a counter on the database at `url`. Returns the command that runs the counter.
+pub(crate) fn set_up_counter(interlock: &Path, home: &Path, url: &str) -> anyhow::Result<Command> {
+    let address = reserve_address()?;
+    for (file, secret) in [("counter.key", COUNTER_KEY), ("signing.key", SIGNING_SEED)] {
+        program::write_secret(&home.join(file), &hex(&secret));
+    }
+    // The program may be 0.3.0, which does not know the setting.
+    let help = process::run(program::command(interlock).args(["counter", "init", "-h"]))?;
+    let history = if help.contains("--recover") { "history = true" } else { "" };
+    let key_check = CounterKey::new(&COUNTER_KEY).check();
+    let config = format!(
+        "charter = 'charter.json'\nsigning_key = 'signing.key'\nkey_check = '{key_check}'\n\
+             listen = '{address}'\ndatabase = '{url}'\ndaily_budget = 1_000_000_000\n{history}"
+    );
+    std::fs::write(home.join("counter.toml"), config)?;
+    let config = format!(
+        "{}\n[counter]\naddresses = ['{address}']\npublic_key = '{}'\nkey = 'counter.key'\ntimeout = '30s'\n",
+        std::fs::read_to_string(home.join("node.toml"))?,
+        SigningKey::from_seed(SIGNING_SEED).public(),
+    );
+    std::fs::write(home.join("node.toml"), config)?;
+    let [mut init, run_counter] = ["init", "run"].map(|verb| {
+        let mut command = program::command(interlock);
+        command.args(["counter", verb, "--config"]).arg(home.join("counter.toml"));
+        command
+    });
+    process::run(&mut init)?;
+    Ok(run_counter)
+}
 
 pub(super) struct Deployment<'a> {
     database: &'a Database,
@@ -34,31 +66,8 @@ impl<'a> Deployment<'a> {
         name: &'static str,
     ) -> anyhow::Result<Self> {
         let consortium = found(&site.interlock, &site.directory.join(name), 1, Notice::Default)?;
-        let (home, address) = (consortium.nodes[0].home.clone(), reserve_address()?);
-        for (file, secret) in [("counter.key", COUNTER_KEY), ("signing.key", SIGNING_SEED)] {
-            program::write_secret(&home.join(file), &hex(&secret));
-        }
-        // The program may be 0.3.0, which does not know the setting.
-        let help = process::run(program::command(&site.interlock).args(["counter", "init", "-h"]))?;
-        let history = if help.contains("--recover") { "history = true" } else { "" };
-        let (url, key_check) = (database.create(name)?, CounterKey::new(&COUNTER_KEY).check());
-        let config = format!(
-            "charter = 'charter.json'\nsigning_key = 'signing.key'\nkey_check = '{key_check}'\n\
-             listen = '{address}'\ndatabase = '{url}'\ndaily_budget = 1_000_000_000\n{history}"
-        );
-        std::fs::write(home.join("counter.toml"), config)?;
-        let config = format!(
-            "{}\n[counter]\naddresses = ['{address}']\npublic_key = '{}'\nkey = 'counter.key'\ntimeout = '30s'\n",
-            std::fs::read_to_string(home.join("node.toml"))?,
-            SigningKey::from_seed(SIGNING_SEED).public(),
-        );
-        std::fs::write(home.join("node.toml"), config)?;
-        let [mut init, run_counter] = ["init", "run"].map(|verb| {
-            let mut command = program::command(&site.interlock);
-            command.args(["counter", verb, "--config"]).arg(home.join("counter.toml"));
-            command
-        });
-        process::run(&mut init)?;
+        let run_counter =
+            set_up_counter(&site.interlock, &consortium.nodes[0].home, &database.create(name)?)?;
         let node = OwnNode::start(consortium, Tcp::Plain).await?;
         let mut this = Self { database, name, node, run_counter, counter: None };
         this.start_counter().await?;
@@ -91,9 +100,25 @@ impl<'a> Deployment<'a> {
         callers: usize,
         device: Device,
     ) -> anyhow::Result<Case<'static>> {
+        Ok(calling(self.callers(callers, device).await?).served_by(self.servers()))
+    }
+
+    /// A case of drawdown checks, whose callers share this many new loans.
+    pub(super) async fn drawdowns(
+        &self,
+        callers: usize,
+        loans: u64,
+    ) -> anyhow::Result<Case<'static>> {
+        let mut all = Vec::new();
+        for channel in self.node.channels(callers).await? {
+            all.push(Drawdowns::of_new_loans(channel, loans / callers as u64).await?);
+        }
+        Ok(calling(all).served_by(self.servers()))
+    }
+
+    fn servers(&self) -> Processes {
         let counter = Processes::These(self.counter.iter().map(Process::id).collect());
-        let servers = Processes::All(vec![self.node.process(), counter, self.database.processes()]);
-        Ok(calling(self.callers(callers, device).await?).served_by(servers))
+        Processes::All(vec![self.node.process(), counter, self.database.processes()])
     }
 
     async fn callers(&self, count: usize, device: Device) -> anyhow::Result<Vec<Checks>> {

@@ -15,6 +15,10 @@ fn the_demo_tells_how_a_lock_comes_and_goes() {
     let end = at("lender-2 withdraws its report as a mistake", "REVIEW at all 5, lifted after ");
     assert!(suspicion < lock && lock < end, "{told}");
     assert!(told.contains("125 from two lenders trigger a lock"), "{told}");
+    let good = at("she owes only lender-1", "NONE   at lender-1");
+    let stacked = at("she borrows from three others", "REVIEW at all 4, including lender-1");
+    let released = at("she repays lender-4", "NONE   at the other 3");
+    assert!(end < good && good < stacked && stacked < released, "{told}");
     assert!(told.contains("This is not a benchmark"), "{told}");
     assert!(told.trim_end().ends_with("all five lenders agreed on every decision"), "{told}");
 }

@@ -3,6 +3,7 @@
 mod console;
 mod consortium;
 mod population;
+mod stacking;
 mod story;
 
 use std::pin::pin;
@@ -10,6 +11,7 @@ use std::pin::pin;
 use anyhow::Context as _;
 use clap::Args;
 use interlock_i18n::Language;
+use interlock_node::system::clock::Clock;
 use interlock_node::system::{hardening, open_files};
 
 use self::consortium::{Consortium, Members, PerLender};
@@ -23,8 +25,9 @@ use crate::output::Output;
 
 /// Show how five lenders jointly lock a borrower, then lift the lock.
 ///
-/// Takes half a minute. Five real nodes run in this process, on this machine only. They then
-/// replay six months of synthetic borrower events. No files are left behind.
+/// Takes half a minute. Five real nodes run in this process, on this machine only. They also
+/// restrict and release a customer who borrows from four of them, and then replay six months of
+/// synthetic borrower events. No files are left behind.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -71,10 +74,12 @@ impl Demo {
         let consortium = tokio::select! {
             biased;
             () = &mut stop => return Ok(Exit::Interrupted),
-            founded = Consortium::found(Sample::Automatic.text(), &defaults) => founded?,
+            founded = Consortium::found(Sample::Cautious.text(), &defaults) => founded?,
         };
+        let counter = consortium.start_counter(Clock::system()).await?;
+        let settings: PerLender = std::array::from_fn(|_| counter.settings.clone());
         let tell = async |members: &Members| self.tell(members, language, output).await;
-        let told = consortium.run(&defaults, stop, tell).await?;
+        let told = consortium.run(&settings, stop, tell).await?;
         Ok(told.map_or(Exit::Interrupted, |()| Exit::Done))
     }
 
@@ -86,6 +91,7 @@ impl Demo {
     ) -> anyhow::Result<()> {
         let mut story = Story::begin(members, language, output).await?;
         story.tell().await?;
+        stacking::tell(members, language, output).await?;
         if self.borrowers > 0 {
             population::play(members, (self.borrowers, self.seed), language, output).await?;
         }

@@ -27,6 +27,8 @@ const LIMIT: Duration = Duration::from_secs(30);
 const NO_TIME: &str = "the node does not say when";
 /// Width of the column that says what happened.
 const EVENT_WIDTH: usize = 46;
+/// Replaces the time in a row that has none.
+pub(super) const INDENT: &str = "        ";
 
 /// The story, as it goes on.
 pub(super) struct Story<'a> {
@@ -158,7 +160,7 @@ impl<'a> Story<'a> {
         };
         let (fraud, overdue) = (points(Reason::FraudSuspected), points(Reason::Overdue));
         let why = msg!(demo_points, fraud, overdue, sum = fraud + overdue);
-        self.line(&format!("        {}", why.text(self.language)))
+        self.line(&format!("{INDENT}{}", why.text(self.language)))
     }
 
     fn event(
@@ -168,13 +170,11 @@ impl<'a> Story<'a> {
         measure: Measure,
         timing: &Message,
     ) -> anyhow::Result<()> {
-        let name = |measure: Measure| msg!(measure, measure).text(self.language);
-        let widest = name(Measure::Review).width().max(name(Measure::Lock).width());
         let step = msg!(
             demo_step,
             seconds = format!("{:>4.1}", at.as_secs_f64()),
-            event = padded(&event.text(self.language), EVENT_WIDTH),
-            measure = padded(&name(measure), widest + 1),
+            event = event_column(event, self.language),
+            measure = measure_column(measure, self.language),
             timing = *timing,
         );
         self.line(&step.text(self.language))
@@ -184,6 +184,16 @@ impl<'a> Story<'a> {
         self.output.line(text)?;
         Ok(self.output.flush()?)
     }
+}
+
+pub(super) fn event_column(event: &Message, language: Language) -> String {
+    padded(&event.text(language), EVENT_WIDTH)
+}
+
+pub(super) fn measure_column(measure: Measure, language: Language) -> String {
+    let name = |measure: Measure| msg!(measure, measure).text(language);
+    let widest = name(Measure::Review).width().max(name(Measure::Lock).width());
+    padded(&name(measure), widest + 1)
 }
 
 /// Milliseconds from `at` to the latest of `times`.

@@ -31,6 +31,7 @@ REQUESTS: dict[str, type[Message]] = {
     CUSTOMERS + "AddCustomers": customers_pb2.AddCustomersRequest,
     CUSTOMERS + "ListCustomers": customers_pb2.ListCustomersRequest,
     ACTIVITIES + "CheckApplication": activity_pb2.CheckApplicationRequest,
+    ACTIVITIES + "CheckDrawdown": activity_pb2.CheckDrawdownRequest,
     ACTIVITIES + "CloseActivity": activity_pb2.CloseActivityRequest,
     ACTIVITIES + "DisputeActivity": activity_pb2.DisputeActivityRequest,
     PLATFORM + "Explain": platform_pb2.ExplainRequest,

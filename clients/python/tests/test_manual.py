@@ -42,7 +42,7 @@ def test_the_examples_run(
         connection.execute("INSERT INTO accounts VALUES ('C-7', 'NONE')")
         connection.commit()
     monkeypatch.setenv("DATABASE_URL", os.environ["INTERLOCK_POSTGRES"])
-    look_up, check, shared, lend, repay, flag, explain, follow, mirror = blocks("python")
+    look_up, check, shared, lend, draw, repay, flag, explain, follow, mirror = blocks("python")
     names: dict[str, Any] = {}
 
     def run(block: str) -> str:
@@ -51,7 +51,7 @@ def test_the_examples_run(
         exec(compile(block, "docs/guides/python.md", "exec"), names)
         return capsys.readouterr().out
 
-    checked, repaid, explained, mirrored = blocks("text")
+    checked, drawn, repaid, explained, mirrored = blocks("text")
     assert run(look_up) == ""
     assert run(look_up.replace("11010519491231002X", "999999199001010016")) == "no credit\n"
     assert run(look_up.replace("dev-7", "dev-review")) == "a person decides \n"
@@ -60,6 +60,7 @@ def test_the_examples_run(
     assert run(shared) == "PHONE fewer than three other people\n"
     assert run(lend) == ""
     until(lambda: "1 running loan" in run(check), "the loan counts")
+    assert run(draw) == drawn
     assert run(repay) == repaid
     until(lambda: run(check) == checked, "the repaid loan no longer counts")
     assert run(flag) == ""

@@ -1,4 +1,4 @@
-"""Checks applications, and checks them again before paying out."""
+"""Checks applications and drawdowns, and pays them out."""
 
 from __future__ import annotations
 
@@ -7,12 +7,13 @@ from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 
 from customers import NO_CREDIT_FROM, identifiers_of
-from loans import add_loan, has_arrears
+from loans import add_loan, has_arrears, running_loan
 from storage import Database, from_micros, now, to_micros
 
-from interlock_client import ApplicationAnswer, Client, Measure
+from interlock_client import ApplicationAnswer, Client, Identifier, Measure, Refused
 
 RETRY_AFTER = timedelta(minutes=1)
+INSERT = "INSERT INTO applications VALUES (%s, %s, %s, %s, %s, %s, %s)"
 
 
 class Decision(NamedTuple):
@@ -55,10 +56,7 @@ class Applications:
         check_at = to_micros(applied_at + RETRY_AFTER) if answer.fallback else None
         with self._database.transaction() as cursor:
             decision = decide(answer, _lock_account(cursor, reference), amount)
-            cursor.execute(
-                "INSERT INTO applications VALUES (%s, %s, %s, %s, %s, %s, %s)",
-                (application, reference, amount, to_micros(applied_at), *decision, check_at),
-            )
+            cursor.execute(INSERT, (application, reference, amount, to_micros(applied_at), *decision, check_at))
         return application, decision
 
     def pay_out(self, application: str) -> Decision:
@@ -74,13 +72,26 @@ class Applications:
             stored = Decision(*cursor.fetchone())
             if stored.state != "APPROVED":
                 return stored
-            decision = decide(answer, enforced, amount)
-            if decision.state == "APPROVED":
-                # Your payment order belongs in this transaction.
-                add_loan(cursor, application, reference, now())
-                decision = Decision("PAID", decision.amount)
+            decision = _pay_if_approved(cursor, application, reference, decide(answer, enforced, amount))
             cursor.execute("UPDATE applications SET state = %s, offered = %s WHERE id = %s", (*decision, application))
         return decision
+
+    def draw(self, reference: str, key: str, amount: int) -> tuple[str, Decision]:
+        """Checks a drawdown and pays it out as its own loan, at most once per `key`. Returns its ID and decision."""
+        drawdown = uuid.uuid5(uuid.NAMESPACE_OID, repr((reference, key))).hex
+        check_at = None
+        answer = self._check_drawdown(drawdown, reference)
+        if answer is None:
+            answer = self._check(drawdown, reference)
+            check_at = to_micros(now() + RETRY_AFTER) if answer.fallback else None
+        with self._database.transaction() as cursor:
+            decision = decide(answer, _lock_account(cursor, reference), amount)
+            cursor.execute("SELECT state, offered FROM applications WHERE id = %s", (drawdown,))
+            if stored := cursor.fetchone():
+                return drawdown, Decision(*stored)
+            decision = _pay_if_approved(cursor, drawdown, reference, decision)
+            cursor.execute(INSERT, (drawdown, reference, amount, to_micros(now()), *decision, check_at))
+        return drawdown, decision
 
     def repeat_check(self) -> None:
         """Repeats one check that the node did not record, so that other lenders count the application."""
@@ -93,9 +104,8 @@ class Applications:
                 self._database.execute(schedule, None, application)
 
     def _check(self, application: str, reference: str, applied_at: datetime | None = None) -> ApplicationAnswer:
-        account = self._database.one("SELECT id_number, phone, device FROM accounts WHERE reference = %s", reference)
         return self._client.check_application(
-            identifiers_of(account),
+            self._identifiers(reference),
             application,
             observed_at=applied_at,
             purpose="loan application",
@@ -103,6 +113,36 @@ class Applications:
             consent=f"form/{application}",
             on_unavailable=Measure.REVIEW,
         )
+
+    def _check_drawdown(self, drawdown: str, reference: str) -> ApplicationAnswer | None:
+        """Returns None if the customer has no running, shared loan, so that the drawdown is a new application."""
+        loan = running_loan(self._database, reference)
+        if loan is None:
+            return None
+        try:
+            return self._client.check_drawdown(
+                self._identifiers(reference),
+                loan,
+                purpose="drawdown",
+                consent=f"form/{drawdown}",
+                on_unavailable=Measure.REVIEW,
+            )
+        except Refused as error:
+            if error.reason == "NO_SUCH_ENTRY":
+                return None
+            raise
+
+    def _identifiers(self, reference: str) -> list[Identifier]:
+        account = self._database.one("SELECT id_number, phone, device FROM accounts WHERE reference = %s", reference)
+        return identifiers_of(account)
+
+
+def _pay_if_approved(cursor: Any, loan: str, reference: str, decision: Decision) -> Decision:
+    if decision.state != "APPROVED":
+        return decision
+    # Your credit limit and your payment order belong in this transaction.
+    add_loan(cursor, loan, reference, now())
+    return Decision("PAID", decision.amount)
 
 
 def _lock_account(cursor: Any, reference: str) -> Measure:

@@ -158,6 +158,13 @@ def add_loan(cursor: Any, loan: str, reference: str, granted_at: datetime) -> No
     _store(cursor, [(loan, as_of, "CURRENT", 0, "")], send_at=as_of)
 
 
+def running_loan(database: Database, reference: str) -> str | None:
+    """The customer's newest outstanding loan that has been reported to the node."""
+    reported = "SELECT 1 FROM loan_states s WHERE s.loan = loans.loan AND s.is_reported"
+    rows = database.execute(f"{STATUSES} AND EXISTS ({reported}) ORDER BY granted_at DESC", reference)
+    return next((loan for loan, status in rows if status in OUTSTANDING), None)
+
+
 def has_arrears(cursor: Any, reference: str) -> bool:
     """Whether any of the customer's loans is overdue or written off."""
     cursor.execute(STATUSES, (reference,))

@@ -9,6 +9,7 @@ CREATE TABLE IF NOT EXISTS accounts (
     measure    VARCHAR(32) NOT NULL     -- what is enforced now
 );
 CREATE INDEX IF NOT EXISTS new_accounts ON accounts (is_new);
+-- Drawdowns are stored here too.
 CREATE TABLE IF NOT EXISTS applications (
     id         VARCHAR(32) NOT NULL PRIMARY KEY,
     reference  VARCHAR(64) NOT NULL,

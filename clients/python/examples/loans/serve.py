@@ -55,6 +55,7 @@ class Handler(BaseHTTPRequestHandler):
             "/customers": self._open_account,
             "/applications": self._apply,
             "/payouts": self._pay_out,
+            "/drawdowns": self._draw,
             "/loans/status": self._set_status,
             "/loans/sale": self._sell,
         }
@@ -90,6 +91,13 @@ class Handler(BaseHTTPRequestHandler):
 
     def _pay_out(self) -> tuple[int, Any]:
         return 200, self.server.applications.pay_out(**self._fields(application=str))._asdict()
+
+    def _draw(self) -> tuple[int, Any]:
+        fields = self._fields(reference=str, key=str, amount=int)
+        if fields["amount"] < 1:
+            raise BadRequestError("expected an amount of at least 1")
+        drawdown, decision = self.server.applications.draw(**fields)
+        return 200, {"drawdown": drawdown, **decision._asdict()}
 
     def _set_status(self) -> tuple[int, Any]:
         fields = self._fields(loan=str, status=str, days_overdue=int)

@@ -46,7 +46,7 @@ class ApplicationAnswer(ApplicantAnswer):
     """What to do about an application: `apply` is the measure with this application counted.
 
     `activity` is the id of the recorded application. It is None if the node only simulates, and in a fallback: then
-    the application may not be recorded, so check it again later.
+    the application may not be recorded, so check it again later. A drawdown check records no application.
 
     Only a counter's answer has `met_rules` and `shared_identifiers`. With `counts_unknown` they are empty, but unknown.
 
@@ -155,11 +155,42 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
         )
         if observed_at is not None:
             request.observed_at.FromMicroseconds(to_micros(observed_at))
-        lookup = platform_pb2.LookupRequest(
-            applicants=[request.applicant], purpose=purpose, consent=consent, partial=partial, attributes=attributes
+        question = Question(methods.CHECK_APPLICATION, request, _application_answer, _fall_back, _substitute(request))
+        result: ApplicationResult = self._answer(question, deadline, on_unavailable)
+        return result
+
+    def check_drawdown(
+        self,
+        identifiers: Borrower,
+        loan: str,
+        *,
+        purpose: str = "",
+        consent: str = "",
+        partial: bool = True,
+        attributes: bool = False,
+        allow_unknown_counts: bool = False,
+        deadline: float | None = None,
+        on_unavailable: Measure | None = None,
+    ) -> ApplicationResult:
+        """Says what to enforce before you pay out more to a customer. It counts as no application.
+
+        `loan` is the number of a running loan of this borrower that you have reported with `record_activity`. For any
+        other loan, this raises `Refused` with the reason NO_SUCH_ENTRY: call `check_application` instead.
+
+        Options and fallbacks are those of `check_application`. Nothing is recorded, so a failed check needs no repeat.
+        A node that is too old for this call raises `Refused`.
+        """
+        request = activity_pb2.CheckDrawdownRequest(
+            applicant=applicant_message(identifiers),
+            id_type=number(tag_type(identifiers)),
+            loan=loan,
+            purpose=purpose,
+            consent=consent,
+            partial=partial,
+            allow_unknown_counts=allow_unknown_counts,
+            attributes=attributes,
         )
-        substitute = Substitute(lookup, _looked_up)
-        question = Question(methods.CHECK_APPLICATION, request, _application_answer, _fall_back, substitute)
+        question = Question(methods.CHECK_DRAWDOWN, request, _drawdown_answer, _fall_back, _substitute(request))
         result: ApplicationResult = self._answer(question, deadline, on_unavailable)
         return result
 
@@ -289,6 +320,26 @@ def _application_answer(answer: activity_pb2.CheckApplicationResponse) -> Applic
         counts_recovering=answer.counts_recovering,
         fallback=Fallback(reason, "the node could not record the application") if reason else None,
     )
+
+
+def _drawdown_answer(response: activity_pb2.CheckApplicationResponse) -> ApplicationAnswer:
+    answer = _application_answer(response)
+    if answer.fallback is None:
+        return answer
+    return replace(answer, fallback=Fallback(answer.fallback.reason, "the node could not complete the check"))
+
+
+def _substitute(
+    check: activity_pb2.CheckApplicationRequest | activity_pb2.CheckDrawdownRequest,
+) -> Substitute[ApplicationAnswer]:
+    lookup = platform_pb2.LookupRequest(
+        applicants=[check.applicant],
+        purpose=check.purpose,
+        consent=check.consent,
+        partial=check.partial,
+        attributes=check.attributes,
+    )
+    return Substitute(lookup, _looked_up)
 
 
 def _looked_up(answer: platform_pb2.LookupResponse, at_least: Measure, why: Fallback) -> ApplicationAnswer:

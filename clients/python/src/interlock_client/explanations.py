@@ -46,6 +46,7 @@ class LastCheck:
     met_rules: tuple[MetRule, ...]
     shared_identifiers: tuple[SharedIdentifier, ...]
     counts_partial: bool = False
+    is_drawdown: bool = False
 
 
 @dataclass(frozen=True)
@@ -72,6 +73,7 @@ class CheckReasons:
     at: datetime
     met_rules: tuple[MetRule, ...]
     shared_id_types: tuple[IdType, ...]
+    is_drawdown: bool = False
 
 
 @dataclass(frozen=True)
@@ -189,6 +191,7 @@ def _last_check(check: decision_pb2.LastCheck) -> LastCheck:
         met_rules=tuple(map(read_rule, check.activities)),
         shared_identifiers=tuple(read_shared(it, None) for it in check.shared_identifiers),
         counts_partial=check.counts_partial,
+        is_drawdown=check.drawdown,
     )
 
 
@@ -197,4 +200,5 @@ def _check_reasons(check: decision_pb2.CheckReasons) -> CheckReasons:
         at=from_micros(check.at.ToMicroseconds()),
         met_rules=tuple(map(read_rule, check.activities)),
         shared_id_types=tuple(map(IdType, check.shared_id_types)),
+        is_drawdown=check.drawdown,
     )

@@ -26,7 +26,7 @@ _AVOID_DEGRADED = 5.0
 AVOID_DEGRADED_STREAM = 30.0
 
 # Cheap and safe enough to run on several nodes at once. Their answers have a `freshness`.
-_HEDGED = (methods.LOOKUP, methods.EXPLAIN, methods.CHECK_APPLICATION)
+_HEDGED = (methods.LOOKUP, methods.EXPLAIN, methods.CHECK_APPLICATION, methods.CHECK_DRAWDOWN)
 _LOCAL_REASONS = frozenset(
     {
         DegradedReason.NO_DATABASE,

@@ -38,6 +38,7 @@ ADD_CUSTOMERS = Method("/interlock.v1.Customers/AddCustomers", customers_pb2.Add
 REMOVE_CUSTOMERS = Method("/interlock.v1.Customers/RemoveCustomers", customers_pb2.RemoveCustomersResponse)
 LIST_CUSTOMERS = Method("/interlock.v1.Customers/ListCustomers", customers_pb2.ListCustomersResponse)
 CHECK_APPLICATION = Method("/interlock.v1.Activities/CheckApplication", activity_pb2.CheckApplicationResponse)
+CHECK_DRAWDOWN = Method("/interlock.v1.Activities/CheckDrawdown", activity_pb2.CheckApplicationResponse)
 RECORD_ACTIVITY = Method("/interlock.v1.Activities/RecordActivity", platform_pb2.PublishResponse)
 CLOSE_ACTIVITY = Method("/interlock.v1.Activities/CloseActivity", activity_pb2.CloseActivityResponse)
 DISPUTE_ACTIVITY = Method("/interlock.v1.Activities/DisputeActivity", activity_pb2.DisputeActivityResponse)

@@ -162,6 +162,8 @@ def test_wrong_requests_are_refused(service: Service) -> None:
         {"problem": "expected an object with reference (str), amount (int)"},
     )
     assert service.call("/applications", reference="C-9", amount=0)[0] == 400
+    assert service.call("/drawdowns", reference="C-9", key="D-1", amount=0)[0] == 400
+    assert service.call("/drawdowns", reference="C-9", key="D-1", amount=1)[0] == 404
     assert service.call("/payouts", application="unknown")[0] == 404
     assert service.call("/loans/status", loan="unknown", status="SOLD", days_overdue=0)[0] == 400
     assert service.call("/loans/sale", loan="unknown", buyer="lender-2")[0] == 404

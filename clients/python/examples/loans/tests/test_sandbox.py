@@ -20,6 +20,8 @@ from sandbox import Sandbox, production_sandbox
 from storage import Database, now
 
 from interlock_client import (
+    Activity,
+    ActivityKind,
     ApplicationAnswer,
     Client,
     Flag,
@@ -31,6 +33,7 @@ from interlock_client import (
     Reason,
     Severity,
     Unavailable,
+    WithdrawCause,
     device,
     id_number,
 )
@@ -136,6 +139,36 @@ def test_a_loan_counts_and_its_default_locks_until_it_is_repaid(lender: Lender) 
     assert lender.database.execute("SELECT reference, subject FROM letters") == [(reference, f"arrears/{loan}")]
     lender.loans.set_status(loan, LoanStatus.SETTLED)
     until(lambda: seen() == (Measure.NONE, 1), "the repaid loan no longer counts")
+
+
+def test_each_drawdown_is_one_loan_and_no_application(lender: Lender) -> None:
+    first = lender.lend(170, LoanStatus.CURRENT)
+    second, decision = lender.applications.draw("C-170", "D-1", 500)
+    assert decision == ("PAID", 500)
+    assert lender.applications.draw("C-170", "D-1", 500) == (second, decision)
+    assert lender.loans.statuses("C-170") == {first: "CURRENT", second: "CURRENT"}
+    lender.loans.report_due()
+    counts = lender.client.check_drawdown(id_number(document(170)), second, purpose="test", consent="K-1").counts
+    assert counts
+    assert (counts.lenders, counts.loans) == (0, 2)
+
+
+@pytest.mark.parametrize("person", [9, 12], ids=["stacking", "outage"])
+def test_a_drawdown_stops_although_the_account_is_clear(lender: Lender, person: int) -> None:
+    loan = lender.lend(person, LoanStatus.CURRENT)
+    assert lender.applications.draw(f"C-{person}", "D-1", 500)[1] == ("REVIEW", 500)
+    assert list(lender.loans.statuses(f"C-{person}")) == [loan]
+    assert lender.database.execute("SELECT check_at FROM applications") == [(None,)]
+
+
+def test_a_drawdown_without_a_counted_loan_is_an_application(lender: Lender) -> None:
+    lender.lend(171, LoanStatus.SETTLED)
+    closed = Activity(id_number(document(172)), ActivityKind.GRANTED, lender.lend(172, LoanStatus.CURRENT))
+    until(lambda: lender.client.close_activity([closed], WithdrawCause.ERROR).closed, "the loan stops counting")
+    for person in (171, 172):
+        drawdown, decision = lender.applications.draw(f"C-{person}", "D-1", 500)
+        assert decision == ("PAID", 500)
+        assert lender.check([id_number(document(person))], drawdown).is_repeated
 
 
 def test_every_measure_and_every_doubtful_answer(lender: Lender) -> None:

@@ -2,9 +2,11 @@ package interlock.client;
 
 import interlock.v1.ActivitiesGrpc;
 import interlock.v1.Activity.CheckApplicationRequest;
+import interlock.v1.Activity.CheckDrawdownRequest;
 import interlock.v1.Activity.CloseActivityRequest;
 import interlock.v1.Activity.DisputeActivityRequest;
 import interlock.v1.Activity.RecordActivityRequest;
+import interlock.v1.PlatformOuterClass.LookupRequest;
 import interlock.v1.Terms;
 import java.util.Arrays;
 import java.util.Collection;
@@ -36,7 +38,39 @@ final class Activities {
             .setAttributes(options.attributes)
             .setAllowUnrecorded(!options.throwsWhenUnavailable)
             .build();
-    return new ApplicationCheck(node, lookups, request, options).run();
+    LookupRequest substitute =
+        lookup(options)
+            .addApplicants(request.getApplicant())
+            .setPartial(request.getPartial())
+            .build();
+    return new ApplicationCheck(node, lookups, substitute, options)
+        .run(ActivitiesGrpc.getCheckApplicationMethod(), request);
+  }
+
+  CompletableFuture<ApplicationAnswer> check(Drawdown drawdown, LookupOptions options) {
+    if (options.partial && !drawdown.request().getPartial()) {
+      throw new IllegalArgumentException("a strict drawdown cannot be checked with partial()");
+    }
+    CheckDrawdownRequest request =
+        drawdown.request().toBuilder()
+            .setPurpose(options.purpose)
+            .setConsent(options.consent)
+            .setAttributes(options.attributes)
+            .build();
+    LookupRequest substitute =
+        lookup(options)
+            .addApplicants(request.getApplicant())
+            .setPartial(request.getPartial())
+            .build();
+    return new ApplicationCheck(node, lookups, substitute, options)
+        .run(ActivitiesGrpc.getCheckDrawdownMethod(), request);
+  }
+
+  private static LookupRequest.Builder lookup(LookupOptions options) {
+    return LookupRequest.newBuilder()
+        .setPurpose(options.purpose)
+        .setConsent(options.consent)
+        .setAttributes(options.attributes);
   }
 
   CompletableFuture<Written> record(Collection<Activity> records, WriteOptions options) {

@@ -31,10 +31,7 @@ public final class Application {
             .setCaseRef(caseRef)
             .setApplicant(borrower.applicant())
             .setPartial(true);
-    borrower.identifiers().stream()
-        .filter(subject -> subject.message().hasTag())
-        .findFirst()
-        .ifPresent(tag -> request.setIdType(Wire.idType(tag.type())));
+    borrower.firstTag().ifPresent(tag -> request.setIdType(Wire.idType(tag.type())));
     return new Application(request.build());
   }
 

@@ -6,7 +6,7 @@ import interlock.v1.PlatformOuterClass.LookupResponse;
 import java.util.List;
 import java.util.Optional;
 
-/** What to enforce on an application: the measure with this application counted. */
+/** What to enforce on a drawdown, or on an application with that application counted. */
 public final class ApplicationAnswer extends ApplicantAnswer {
   private final CheckApplicationResponse response;
 
@@ -102,7 +102,7 @@ public final class ApplicationAnswer extends ApplicantAnswer {
 
   /**
    * Whether the application is known to be recorded. If not, other members may not count it: repeat
-   * the check later, unless the node only simulates.
+   * the check later, unless the node only simulates. A drawdown check records no application.
    */
   public boolean isRecorded() {
     return response.hasRecorded() ? response.getRecorded() : activity().isPresent();

@@ -1,10 +1,9 @@
 package interlock.client;
 
-import interlock.v1.ActivitiesGrpc;
-import interlock.v1.Activity.CheckApplicationRequest;
 import interlock.v1.Activity.CheckApplicationResponse;
 import interlock.v1.PlatformOuterClass.LookupRequest;
 import interlock.v1.PlatformOuterClass.LookupResponse;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -14,8 +13,9 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One application check, backed by a look-up: a node that cannot write still knows who is locked.
- * The look-up starts when the check fails or has used half of the deadline, so both end within it.
+ * One application or drawdown check, backed by a look-up: a node that cannot write still knows who
+ * is locked. The look-up starts when the check fails or has used half of the deadline, so both end
+ * within it.
  */
 final class ApplicationCheck {
   /** Refusals that concern only the write. */
@@ -24,26 +24,23 @@ final class ApplicationCheck {
 
   private final Node node;
   private final Lookups lookups;
-  private final CheckApplicationRequest request;
+  private final LookupRequest substitute;
   private final LookupOptions options;
   private final long startedNanos = System.nanoTime();
   private CompletableFuture<LookupResponse> lookup;
 
-  ApplicationCheck(
-      Node node, Lookups lookups, CheckApplicationRequest request, LookupOptions options) {
+  ApplicationCheck(Node node, Lookups lookups, LookupRequest substitute, LookupOptions options) {
     this.node = node;
     this.lookups = lookups;
-    this.request = request;
+    this.substitute = substitute;
     this.options = options;
   }
 
-  CompletableFuture<ApplicationAnswer> run() {
+  <Q> CompletableFuture<ApplicationAnswer> run(
+      MethodDescriptor<Q, CheckApplicationResponse> method, Q request) {
     Duration limit = lookups.deadline(options);
     CompletableFuture<CheckApplicationResponse> check =
-        Retry.run(
-            node.timer(),
-            limit,
-            left -> node.call(ActivitiesGrpc.getCheckApplicationMethod(), request, left));
+        Retry.run(node.timer(), limit, left -> node.call(method, request, left));
     if (options.throwsWhenUnavailable || node.isClosed()) {
       return check.thenApply(ApplicationAnswer::new);
     }
@@ -96,17 +93,9 @@ final class ApplicationCheck {
 
   private synchronized CompletableFuture<LookupResponse> lookup() {
     if (lookup == null) {
-      LookupRequest question =
-          LookupRequest.newBuilder()
-              .addApplicants(request.getApplicant())
-              .setPartial(request.getPartial())
-              .setAttributes(request.getAttributes())
-              .setPurpose(request.getPurpose())
-              .setConsent(request.getConsent())
-              .build();
       lookup =
           lookups.ask(
-              question, lookups.deadline(options).minusNanos(System.nanoTime() - startedNanos));
+              substitute, lookups.deadline(options).minusNanos(System.nanoTime() - startedNanos));
     }
     return lookup;
   }

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A person, named by identifiers or by a customer reference. */
@@ -72,5 +73,9 @@ public final class Borrower {
     } else {
       borrower.accept(message());
     }
+  }
+
+  Optional<Subject> firstTag() {
+    return identifiers().stream().filter(subject -> subject.message().hasTag()).findFirst();
   }
 }

@@ -29,7 +29,8 @@ final class Failover<A> {
   /** For this long, a degraded node is not left for one that was degraded too. */
   private static final Duration AVOID_DEGRADED = Duration.ofSeconds(5);
 
-  private static final List<String> HEDGED = Arrays.asList("Lookup", "Explain", "CheckApplication");
+  private static final List<String> HEDGED =
+      Arrays.asList("Lookup", "Explain", "CheckApplication", "CheckDrawdown");
 
   private final Node node;
   private final BiFunction<Link, Duration, CompletableFuture<A>> attempt;

@@ -98,6 +98,23 @@ public final class InterlockClient implements AutoCloseable {
   }
 
   /**
+   * Says which measure to enforce before you pay out more to a customer. It counts as no
+   * application, and falls back as {@link #checkApplication} does.
+   *
+   * @throws RefusedException if the node is too old for this call, or with the reason NO_SUCH_ENTRY
+   *     if the borrower has no such running, shared loan: check an application instead
+   */
+  public ApplicationAnswer checkDrawdown(Drawdown drawdown, LookupOptions options) {
+    return Futures.join(activities.check(drawdown, options));
+  }
+
+  /** As {@link #checkDrawdown}. */
+  public CompletableFuture<ApplicationAnswer> checkDrawdownAsync(
+      Drawdown drawdown, LookupOptions options) {
+    return Futures.detach(activities.check(drawdown, options), node.executor());
+  }
+
+  /**
    * Reports any number of loans, and returns their outcomes in order. The node derives flags, cures
    * and activity. The latest state wins, so after an {@link UnavailableException} send the same
    * reports again.

@@ -13,7 +13,12 @@ public final class LastCheck {
     this.message = message;
   }
 
-  /** When the application was checked. */
+  /** Whether the check was of a drawdown, and not of an application. */
+  public boolean isDrawdown() {
+    return message.getDrawdown();
+  }
+
+  /** The time of the check. */
   public Instant at() {
     return Wire.instant(message.getAt());
   }

@@ -11,6 +11,7 @@ import interlock.v1.PlatformOuterClass.ExplainResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -138,6 +139,37 @@ class CounterTest {
       assertFalse(answer.isComplete() || answer.isRecorded());
       assertFalse(answer.areCountsPartial() || answer.areCountsRecovering());
     }
+  }
+
+  private static Drawdown lend(String loan, Borrower borrower) {
+    Instant granted = Instant.now().minus(Duration.ofDays(200));
+    LoanReport report = LoanReport.of(loan, borrower, granted, LoanStatus.CURRENT);
+    client.reportLoans(List.of(report.recordActivity(granted)), LoanOptions.defaults());
+    return Drawdown.of(loan, borrower);
+  }
+
+  @Test
+  void aDrawdownCountsLoansAndIsNoApplication() {
+    Borrower borrower = Borrower.of(Subject.idNumber("11010519491231002X"));
+    ApplicationAnswer answer = client.checkDrawdownAsync(lend("L-1", borrower), OPTIONS).join();
+    assertTrue(answer.isComplete() && answer.fallback().isEmpty() && !answer.isRecorded());
+    assertEquals(0, answer.counts().orElseThrow().lenders());
+    assertEquals(1, answer.attributes().orElseThrow().runningLoans());
+    assertTrue(client.explain(borrower).lastCheck().orElseThrow().isDrawdown());
+
+    Drawdown unknown = Drawdown.of("L-9", borrower);
+    var refused =
+        assertThrows(RefusedException.class, () -> client.checkDrawdown(unknown, OPTIONS));
+    assertEquals("NO_SUCH_ENTRY", refused.reason());
+  }
+
+  @Test
+  void aDrawdownFallsBackDuringAnOutage() {
+    Drawdown drawdown = lend("L-2", Borrower.of(Subject.idNumber("999999199001010120")));
+    assertEquals(Measure.REVIEW, client.checkDrawdown(drawdown, OPTIONS).apply());
+    ApplicationAnswer answer = client.checkDrawdown(drawdown.allowUnknownCounts(), OPTIONS);
+    assertEquals(Measure.NONE, answer.apply());
+    assertTrue(answer.areCountsUnknown() && answer.fallback().orElseThrow().isCounterFailure());
   }
 
   @Test

@@ -107,6 +107,10 @@ class FallbackTest {
       assertThrows(
           RefusedException.class,
           () -> client.checkApplication(APPLICATION, LookupOptions.defaults()));
+      Drawdown unsupported = Drawdown.of("L-1", List.of(DEVICE));
+      assertThrows(
+          RefusedException.class,
+          () -> client.checkDrawdown(unsupported, LookupOptions.defaults()));
       FlagQuery query = FlagQuery.of(Borrower.customer("C-1")).caseRef("L-1");
       assertThrows(RefusedException.class, () -> client.findFlags(query));
     }

@@ -2,16 +2,20 @@ package interlock.examples.loans;
 
 import interlock.client.Application;
 import interlock.client.ApplicationAnswer;
+import interlock.client.Drawdown;
 import interlock.client.InterlockClient;
 import interlock.client.LookupOptions;
 import interlock.client.Measure;
+import interlock.client.RefusedException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 
-/** Checks applications, and checks them again before paying out. */
+/** Checks applications and drawdowns, and pays them out. */
 record Applications(InterlockClient node, DataSource database, Clock clock) {
   private static final long RETRY_AFTER_MS = 60_000;
   private static final String FIND = "SELECT * FROM application WHERE id = ?";
@@ -26,13 +30,23 @@ record Applications(InterlockClient node, DataSource database, Clock clock) {
           Instant.ofEpochMilli(row.getLong("applied_at")),
           new Decision(Decision.State.valueOf(row.getString("state")), row.getLong("offered")));
     }
+
+    void insert(Sql sql, Long checkAt) throws SQLException {
+      sql.update(
+          "INSERT INTO application VALUES (?, ?, ?, ?, ?, ?, ?)",
+          id,
+          customer,
+          requested,
+          appliedAt.toEpochMilli(),
+          decision.state().name(),
+          decision.amount(),
+          checkAt);
+    }
   }
 
   /** Checks and stores an application under a new ID. */
   Decision apply(String id, String customer, long amount) throws SQLException {
-    if (amount < 1) {
-      throw new IllegalArgumentException("expected an amount of at least 1");
-    }
+    checkAmount(amount);
     long now = clock.millis();
     ApplicationAnswer answer = node.checkApplication(application(id, customer), options(id));
     Long checkAt = answer.fallback().isPresent() ? now + RETRY_AFTER_MS : null;
@@ -40,15 +54,8 @@ record Applications(InterlockClient node, DataSource database, Clock clock) {
         database,
         sql -> {
           Decision decision = Decision.of(answer, lockAccount(sql, customer), amount);
-          sql.update(
-              "INSERT INTO application VALUES (?, ?, ?, ?, ?, ?, ?)",
-              id,
-              customer,
-              amount,
-              now,
-              decision.state().name(),
-              decision.amount(),
-              checkAt);
+          new Stored(id, customer, amount, Instant.ofEpochMilli(now), decision)
+              .insert(sql, checkAt);
           return decision;
         });
   }
@@ -68,16 +75,38 @@ record Applications(InterlockClient node, DataSource database, Clock clock) {
             return earlier;
           }
           Decision decision = Decision.of(answer, enforced, stored.requested());
-          if (decision.state() == Decision.State.APPROVED) {
-            // Your payment order belongs in this transaction.
-            LoanBook.add(sql, stored.id(), stored.customer(), clock.millis());
-            decision = new Decision(Decision.State.PAID, decision.amount());
-          }
+          decision = payIfApproved(sql, stored.id(), stored.customer(), decision);
           sql.update(
               "UPDATE application SET state = ?, offered = ? WHERE id = ?",
               decision.state().name(),
               decision.amount(),
               id);
+          return decision;
+        });
+  }
+
+  /** Checks a drawdown and pays it out as its own loan, at most once per ID. */
+  Decision draw(String id, String customer, long amount) throws SQLException {
+    checkAmount(amount);
+    Optional<ApplicationAnswer> checked = checkDrawdown(id, customer);
+    boolean isApplication = checked.isEmpty();
+    ApplicationAnswer answer =
+        isApplication
+            ? node.checkApplication(application(id, customer), options(id))
+            : checked.get();
+    Long checkAt =
+        isApplication && answer.fallback().isPresent() ? clock.millis() + RETRY_AFTER_MS : null;
+    return Sql.transaction(
+        database,
+        sql -> {
+          Measure enforced = lockAccount(sql, customer);
+          List<Stored> earlier = sql.query(FIND, Stored::read, id);
+          if (!earlier.isEmpty()) {
+            return earlier.get(0).decision();
+          }
+          Decision decision =
+              payIfApproved(sql, id, customer, Decision.of(answer, enforced, amount));
+          new Stored(id, customer, amount, clock.instant(), decision).insert(sql, checkAt);
           return decision;
         });
   }
@@ -94,6 +123,38 @@ record Applications(InterlockClient node, DataSource database, Clock clock) {
       if (node.checkApplication(original, options(stored.id())).fallback().isEmpty()) {
         scheduleCheck(stored.id(), null);
       }
+    }
+  }
+
+  /** Empty if the customer has no running, shared loan. */
+  private Optional<ApplicationAnswer> checkDrawdown(String id, String customer)
+      throws SQLException {
+    Accounts.Account account = new Accounts(node, database).get(customer);
+    Optional<String> loan = Sql.transaction(database, sql -> LoanBook.runningLoan(sql, customer));
+    LookupOptions options = options(id).purpose("drawdown");
+    try {
+      return loan.map(it -> node.checkDrawdown(Drawdown.of(it, account.identifiers()), options));
+    } catch (RefusedException refused) {
+      if (refused.reason().equals("NO_SUCH_ENTRY")) {
+        return Optional.empty();
+      }
+      throw refused;
+    }
+  }
+
+  private Decision payIfApproved(Sql sql, String loan, String customer, Decision decision)
+      throws SQLException {
+    if (decision.state() != Decision.State.APPROVED) {
+      return decision;
+    }
+    // Your credit limit and your payment order belong in this transaction.
+    LoanBook.add(sql, loan, customer, clock.millis());
+    return new Decision(Decision.State.PAID, decision.amount());
+  }
+
+  private static void checkAmount(long amount) {
+    if (amount < 1) {
+      throw new IllegalArgumentException("expected an amount of at least 1");
     }
   }
 

@@ -20,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import javax.sql.DataSource;
@@ -99,6 +100,20 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
   static int add(Sql sql, String loan, String customer, long now) throws SQLException {
     sql.update("INSERT INTO loan VALUES (?, ?, ?, ?)", loan, customer, now, now);
     return store(sql, new State(loan, now, LoanStatus.CURRENT, 0, ""), now);
+  }
+
+  /** The customer's newest outstanding loan that has been reported to the node. */
+  static Optional<String> runningLoan(Sql sql, String customer) throws SQLException {
+    String query =
+        ENTRIES
+            + " WHERE customer = ? AND s.as_of = l.as_of"
+            + " AND EXISTS (SELECT 1 FROM loan_state r WHERE r.id = l.id AND r.is_reported)"
+            + " ORDER BY granted_at DESC";
+    return sql.query(query, Entry::read, customer).stream()
+        .map(Entry::state)
+        .filter(State::isOutstanding)
+        .map(State::loan)
+        .findFirst();
   }
 
   static boolean hasArrears(Sql sql, String customer) throws SQLException {

@@ -65,6 +65,7 @@ public final class LoanService implements AutoCloseable {
     server.createContext("/customers", exchange -> answer(exchange, this::open));
     server.createContext("/applications", exchange -> answer(exchange, this::apply));
     server.createContext("/payouts", exchange -> answer(exchange, this::payOut));
+    server.createContext("/drawdowns", exchange -> answer(exchange, this::draw));
     server.createContext("/loans/status", exchange -> answer(exchange, this::setStatus));
     server.createContext("/health", exchange -> answer(exchange, form -> health()));
     server.start();
@@ -132,6 +133,15 @@ public final class LoanService implements AutoCloseable {
   private Reply payOut(Map<String, String> form) throws SQLException {
     Decision decision = applications.payOut(required(form, "application"));
     return new Reply(decision.state() == Decision.State.PAID ? 200 : 403, decision.toString());
+  }
+
+  private Reply draw(Map<String, String> form) throws SQLException {
+    String customer = required(form, "customer");
+    // A repeated request gets the same ID. The length keeps two customers' keys apart.
+    String name = customer.length() + ":" + customer + required(form, "key");
+    String id = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
+    Decision decision = applications.draw(id, customer, Long.parseLong(required(form, "amount")));
+    return new Reply(decision.state() == Decision.State.PAID ? 200 : 403, id + " " + decision);
   }
 
   private Reply setStatus(Map<String, String> form) throws SQLException {

@@ -17,6 +17,7 @@ CREATE TABLE IF NOT EXISTS letter (
     customer VARCHAR(64) NOT NULL,
     subject  VARCHAR(64) NOT NULL       -- what your mail system must tell the customer
 );
+-- Drawdowns are stored here too.
 CREATE TABLE IF NOT EXISTS application (
     id         VARCHAR(36) NOT NULL PRIMARY KEY,
     customer   VARCHAR(64) NOT NULL,

@@ -214,9 +214,12 @@ class LoanServiceTest {
     Eventually.holds("the node records applications", () -> borrow(0) == 200);
     String loan = apply(1);
     assertEquals(200, post("/payouts", "application=" + loan));
+    assertEquals(200, post("/drawdowns", "customer=K-1&key=D-1&amount=500"));
+    assertEquals(400, post("/drawdowns", "customer=K-1&key=D-2&amount=0"));
     String form = "loan=%s&status=%s&days_overdue=%d";
     assertEquals(200, post("/loans/status", form.formatted(loan, "OVERDUE", 95)));
     assertEquals(403, borrow(1));
+    assertEquals(403, post("/drawdowns", "customer=K-1&key=D-2&amount=500"));
     Eventually.holds("the arrears count", () -> enforced(1) == Measure.REDUCE_LIMIT);
     assertEquals(200, post("/loans/status", form.formatted(loan, "SETTLED", 0)));
     Eventually.holds("the repayment counts", () -> enforced(1) == Measure.NONE);

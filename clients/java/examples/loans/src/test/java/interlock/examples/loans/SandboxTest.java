@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import interlock.client.Application;
 import interlock.client.Borrower;
 import interlock.client.Database;
+import interlock.client.Drawdown;
 import interlock.client.Eventually;
 import interlock.client.Flag;
 import interlock.client.InterlockClient;
@@ -155,6 +156,43 @@ class SandboxTest {
               node.checkApplication(Application.of("A-13", List.of(document(13))), CONSENT);
           return answer.apply() == measure && answer.counts().orElseThrow().loans() == loans;
         });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachDrawdownIsOneLoanAndNoApplication(Database kind) throws Exception {
+    use(kind);
+    int person = 180 + kind.ordinal();
+    String id = "D-" + person;
+    lend(person, LoanStatus.CURRENT, 0);
+    assertEquals("PAID 500", applications.draw(id, "K-" + person, 500).toString());
+    assertEquals("PAID 500", applications.draw(id, "K-" + person, 500).toString());
+    new LoanBook(node, database, today).reportDue();
+    var answer = node.checkDrawdown(Drawdown.of(id, List.of(document(person))), CONSENT);
+    assertEquals(0, answer.counts().orElseThrow().lenders());
+    assertEquals(2, answer.counts().orElseThrow().loans());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9", "12"})
+  void stopsADrawdownAfterStackingOrDuringAnOutage(int person) throws Exception {
+    use(Database.POSTGRES);
+    lend(person, LoanStatus.CURRENT, 0);
+    assertEquals("REVIEW 500", applications.draw("D-" + person, "K-" + person, 500).toString());
+  }
+
+  @Test
+  void aDrawdownWithoutACountedLoanIsAnApplication() throws Exception {
+    use(Database.POSTGRES);
+    lend(190, LoanStatus.SETTLED, 0);
+    String old = open(191, "dev-191");
+    Sql.transaction(database, sql -> LoanBook.add(sql, "L-191", old, day(-1200).millis()));
+    new LoanBook(node, database, today).reportAll(10);
+    for (int person : List.of(190, 191)) {
+      assertEquals("PAID 500", applications.draw("D-" + person, "K-" + person, 500).toString());
+      Application same = Application.of("D-" + person, List.of(document(person)));
+      assertTrue(node.checkApplication(same, CONSENT).isRepeated());
+    }
   }
 
   @Test

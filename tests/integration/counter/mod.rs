@@ -17,6 +17,7 @@ mod members;
 mod naming;
 mod protocol;
 mod redress;
+mod renewals;
 mod replays;
 mod resent_imports;
 mod ring_evidence;

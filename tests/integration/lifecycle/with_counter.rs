@@ -39,6 +39,29 @@ async fn applications_and_their_loans_outlast_a_confirmed_loss() {
     .await;
 }
 
+#[tokio::test]
+async fn leaving_out_unchanged_reports_changes_no_count() {
+    let loan = Loan(Acme, Ann, 1);
+    let current = Op::Report(loan, Status::Current);
+    let settled = Op::Report(loan, Status::Settled);
+    regressions::check(&[
+        Op::UseCounter,
+        Op::UseReports(Acme),
+        Op::RenewEvery(Acme),
+        current,
+        current,
+        Op::Apply(Bolt, Ann),
+        Op::RotatePepper,
+        current,
+        current,
+        Op::Report(loan, Status::Overdue(90)),
+        Op::Apply(Bolt, Ann),
+        settled,
+        Op::Apply(Bolt, Ann),
+    ])
+    .await;
+}
+
 mod ci {
     use super::*;
 

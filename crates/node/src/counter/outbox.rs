@@ -228,6 +228,7 @@ impl Counter {
             }
             self.call(node, Operation::Put(put)).await?;
         }
+        let has_undo = undo.is_some();
         if let Some(undo) = undo {
             // An undo names no entries, so the counter must have all of them.
             copies.reconcile(ReconcileStage::Copy).await?;
@@ -240,6 +241,8 @@ impl Counter {
             for entry in expected {
                 entry.verify(draft)?;
             }
+            // A reported loan keeps the date from an undone import until its next report arrives.
+            draft.changes.doubts_all_loans = has_undo;
             draft.sent = Some(last);
             Ok(true)
         });

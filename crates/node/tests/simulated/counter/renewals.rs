@@ -102,3 +102,12 @@ fn a_report_that_the_counter_ignores_stands_for_no_later_one() {
     assert!(!loan.report(1), "it precedes the close");
     loan.assert_sent_once(UNCHANGED);
 }
+
+#[test]
+fn the_first_report_after_an_undone_recording_is_sent() {
+    let mut loan = Loan::new(RENEW_EVERY);
+    loan.take(Step::ImportRecord);
+    loan.assert_sent_once(UNCHANGED);
+    loan.take(Step::Undo);
+    loan.assert_sent_once(UNCHANGED);
+}

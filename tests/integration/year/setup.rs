@@ -62,7 +62,7 @@ impl CounterDatabase {
         match self {
             Self::Memory { live, backup } => live.restore(backup),
             Self::Postgres { server, backup } => {
-                server.restore("counter", backup).expect("the dump is restored")
+                server.restore("counter", backup).expect("the dump is restored");
             }
         }
     }

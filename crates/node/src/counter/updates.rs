@@ -1,12 +1,13 @@
 //! Turns the items of the outbox into calls to the counter. It only reads the ledger; `outbox` sends them.
 
 use interlock_counter_core::validate;
+use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::{
     FeedActivityRef, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow, PackedLoanRow, QueuedItem,
-    QueuedLoan, QueuedUpdate, QueuedWrite,
+    QueuedLoan, QueuedUpdate, QueuedWrite, loss_awaiting_replay,
 };
 use interlock_engine::ledger::{Column, Ledger, LedgerError, row};
-use interlock_engine::replica::{CountedLoan, EvidenceReader};
+use interlock_engine::replica::{CountedLoan, EvidenceReader, deferred_updates, outbox_barrier};
 use interlock_record::{ActivityKind, SubjectTag, Time};
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
@@ -62,7 +63,7 @@ impl OutboxReader<'_> {
                 batch.undo = Some(undo_of(&import, ledger)?);
                 break;
             }
-            match self.updates(&item, &mut batch.expected) {
+            match self.updates(last, &item, &mut batch.expected) {
                 Err(LedgerError::Corrupt { .. }) => batch.unreadable.push(last),
                 read => updates.extend(read?),
             }
@@ -77,6 +78,7 @@ impl OutboxReader<'_> {
 
     fn updates(
         &self,
+        number: u64,
         item: &QueuedItem,
         expected: &mut Vec<ExpectedEntry>,
     ) -> Result<Vec<Update>, LedgerError> {
@@ -91,7 +93,8 @@ impl OutboxReader<'_> {
                 };
                 let mut state = self.loan(&row, queued);
                 self.move_back(&row, queued, &mut state)?;
-                state.has_run |= queued.is_correction && self.close_needs_entry(&row, &state)?;
+                state.has_run |=
+                    queued.overrules && self.close_needs_entry(number, &row, &state)?;
                 if row.counted.is_some_and(|it| it.sent.is_some()) {
                     expected.extend(ExpectedEntry::of(&queued.key, &state, self.evidence.now));
                 }
@@ -105,16 +108,34 @@ impl OutboxReader<'_> {
         })
     }
 
-    /// Whether a deferred close follows a correction whose entry the counter does not have yet.
-    fn close_needs_entry(&self, row: &LoanRow, state: &Loan) -> Result<bool, LedgerError> {
-        // A correction clears this time, and only a deferred close is dated before the last report arrived.
-        let is_deferred =
-            row.counted.and_then(|it| it.closed_at).is_some_and(|at| at < row.reported_at);
-        if !is_deferred || state.last_run.is_none() {
+    /// Whether a deferred close follows the item with this number, and the counter has no entry to close yet.
+    fn close_needs_entry(
+        &self,
+        number: u64,
+        row: &LoanRow,
+        state: &Loan,
+    ) -> Result<bool, LedgerError> {
+        let ledger = self.evidence.ledger;
+        let Some(Draft { ids, subject, .. }) = &state.draft else { return Ok(false) };
+        if state.has_run || state.last_run.is_none() || subject.is_empty() {
             return Ok(false);
         }
-        let ids = state.draft.iter().flat_map(|it| it.ids.clone()).collect();
-        let held = self.buffer.held(self.evidence.ledger, &ids)?;
+        let mut pending = deferred_updates(ledger, &ids[0])?;
+        if let Some(released) = outbox_barrier(ledger, row.number(), &ids[..1])?
+            && released > number
+        {
+            pending.extend(QueuedItem::read(ledger, &OutboxItem::key(released))?);
+        }
+        let is_close = |item: &QueuedItem| {
+            let QueuedWrite::Update(queued) = &item.write else { return false };
+            let action = decode_update(queued).ok().and_then(|it| it.action);
+            matches!(action, Some(Action::Close(cause)) if !closes_as_mistake(cause))
+        };
+        // While the loss is unacknowledged, the close would not follow soon.
+        if !pending.last().is_some_and(is_close) || loss_awaiting_replay(ledger)?.is_some() {
+            return Ok(false);
+        }
+        let held = self.buffer.held(ledger, &ids.iter().cloned().collect())?;
         Ok(!held.entries.iter().filter_map(EntryCopy::read).any(|it| ids.contains(&it.id)))
     }
 
@@ -233,6 +254,10 @@ pub(super) fn state_of(counted: &CountedLoan) -> Loan {
 
 pub(super) fn lost_period(loss: LossRow) -> LostPeriod {
     LostPeriod { since: loss.since.unwrap_or(0), until: loss.found_at }
+}
+
+pub(super) fn closes_as_mistake(cause: i32) -> bool {
+    v1::WithdrawCause::try_from(cause).is_ok_and(|it| it.try_into().is_ok_and(is_mistake))
 }
 
 fn stored(tags: &[Vec<u8>]) -> impl Iterator<Item = SubjectTag> {

@@ -9,7 +9,7 @@ use interlock_wire::v1;
 use prost::Message as _;
 
 use super::{CaseIds, Planner, put};
-use crate::counter::updates::update;
+use crate::counter::updates::{closes_as_mistake, update};
 
 impl Planner<'_> {
     /// Records an activity. `earlier` has the items of the same request.
@@ -142,8 +142,4 @@ impl Planner<'_> {
 /// An update in the form in which the replica queues it.
 pub(crate) fn encoded(id: Vec<u8>, action: Action) -> Vec<u8> {
     update(id, action).encode_to_vec()
-}
-
-fn closes_as_mistake(cause: i32) -> bool {
-    v1::WithdrawCause::try_from(cause).is_ok_and(|it| it.try_into().is_ok_and(is_mistake))
 }

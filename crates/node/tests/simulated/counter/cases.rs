@@ -11,6 +11,8 @@ pub(super) enum Step {
     Report(LoanStatus),
     /// Replaces the previous report.
     Correct(LoanStatus),
+    /// Reports the loan as current, dated just after the previous report.
+    LateReport,
     AddDocument,
     SwapBorrower,
     /// `RecordActivity`, unless the loan is reported as settled.
@@ -94,6 +96,7 @@ impl Case {
     pub(super) fn write(&mut self, step: Step, now: Time) -> Option<Write> {
         match step {
             Step::Report(_) | Step::ImportReport => self.as_of = Some(now),
+            Step::LateReport => self.as_of = Time::from_micros(self.as_of?.micros() + 1),
             Step::AddDocument if self.documents == [Document::Passport] => {
                 self.documents = &[Document::Passport, Document::IdNumber];
                 self.as_of = Some(now);
@@ -108,7 +111,9 @@ impl Case {
         Some(match step {
             Step::Report(status) => Write::Report(self.report(status, now)),
             Step::Correct(status) => correction(self.report(status, now)),
-            Step::AddDocument => Write::Report(self.report(LoanStatus::Current, now)),
+            Step::AddDocument | Step::LateReport => {
+                Write::Report(self.report(LoanStatus::Current, now))
+            }
             Step::SwapBorrower => correction(self.report(LoanStatus::Current, now)),
             Step::Record | Step::ImportRecord if self.is_settled => return None,
             Step::Record => Write::Record(v1::ActivityDraft { observed_at: None, ..self.draft(0) }),

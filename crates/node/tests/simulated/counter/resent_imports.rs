@@ -75,7 +75,7 @@ impl Imports {
                 'f' => self.undo(world, 0),
                 'l' => self.undo(world, self.ids.len() - 1),
                 'p' => {
-                    self.answers.push(format!("kept: {}", self.preview(world, self.ids[0]).kept))
+                    self.answers.push(format!("kept: {}", self.preview(world, self.ids[0]).kept));
                 }
                 'e' => {
                     let request = v1::CloseActivityRequest {

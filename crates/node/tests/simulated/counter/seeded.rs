@@ -185,13 +185,13 @@ fn one_fault_changes_no_count() {
     seeds(crate::requested_seeds().unwrap_or(0..2));
 }
 
-/// Three steps are lost, and two more precede the acknowledgement.
+/// Two steps are lost, and three more precede the acknowledgement.
 fn assert_survives_restore(first_steps: [Step; 5]) {
     let mut plan = Plan::draw(0);
     plan.schedule = Schedule {
         fault: Fault::NodeRestore,
         backup_round: 0,
-        fault_round: 3,
+        fault_round: 2,
         last_round: 4,
         ..plan.schedule
     };
@@ -208,18 +208,19 @@ const REPAID: Step = Step::Close(v1::WithdrawCause::Repaid);
 
 #[test]
 fn a_correction_resumes_a_loan_whose_close_was_resent() {
-    assert_survives_restore([Step::Idle, CURRENT, REPAID, Step::SwapBorrower, Step::SwapBorrower]);
+    assert_survives_restore([CURRENT, REPAID, Step::SwapBorrower, Step::SwapBorrower, Step::Idle]);
 }
 
 #[test]
 fn a_loan_that_is_repaid_while_its_correction_waits_counts_as_granted() {
-    assert_survives_restore([Step::Idle, CURRENT, VOIDED, CORRECTED, REPAID]);
+    assert_survives_restore([CURRENT, VOIDED, CORRECTED, Step::Idle, REPAID]);
+    assert_survives_restore([CURRENT, VOIDED, CORRECTED, Step::LateReport, REPAID]);
 }
 
 #[test]
 fn settling_a_voided_loan_does_not_restore_its_resent_recording() {
     let settled = Step::Report(v1::LoanStatus::Settled);
-    assert_survives_restore([Step::Idle, Step::Record, VOIDED, settled, Step::Idle]);
+    assert_survives_restore([Step::Record, VOIDED, settled, Step::Idle, Step::Idle]);
 }
 
 mod ci {

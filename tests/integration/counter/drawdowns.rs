@@ -2,17 +2,21 @@
 
 use futures_util::future::join_all;
 use interlock_node::system::clock::now;
+use interlock_record::hex;
 use interlock_wire::v1::{self, IdType, Measure};
 use serde_json::json;
 
 use super::checks::{exported, letter};
 use super::losses::{database, has_copied};
+use super::ring_evidence::access_report;
 use super::{
-    Backing, Rig, about, application, check, counts, found, identifier, on_both_stores, report,
+    Backing, Rig, about, application, borrower, check, counts, found, identifier, on_both_stores,
+    report,
 };
+use crate::approvals::owner;
 use crate::eventually;
 use crate::hostile::reason;
-use crate::importing::day;
+use crate::importing::{day, person};
 use crate::node::Node;
 
 const PASSPORT: &str = "USA910239241";
@@ -116,6 +120,8 @@ async fn only_the_identifiers_that_belong_to_the_borrower_are_counted() {
         )
     };
     assert_eq!(seen().await, (Measure::None, 1, 0, true));
+    let command = format!("loan check L-1 --id-number {} --passport {PASSPORT}", person(1));
+    assert!(acme.ask(&command).stderr.contains("a document that the loan does not name"));
     check(acme, 1, &more[..1]).await;
     report(acme, 1, &format!("CURRENT --passport {PASSPORT}"));
     assert_eq!(seen().await, (Measure::Review, 2, 1, false));
@@ -211,4 +217,98 @@ async fn the_borrower_gets_the_reasons_and_results_have_no_application() {
         .filter_map(|it| Some(it.loans.as_ref()?.immature.as_ref()?.count))
         .sum();
     assert_eq!((applications, results.unusable_applications, matched), (1, 0, 1));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_drawdown_ends_the_reasons_of_only_what_it_has_counted() {
+    let rig = Rig::new(found(2), Backing::Memory).run().await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let device = [(IdType::Device, "tablet-7")];
+    for who in 3..=8 {
+        check(bolt, who, &device).await;
+    }
+    for (who, more) in [(1, &device[..]), (2, &[])] {
+        report(acme, who, "CURRENT");
+        report(bolt, who, "CURRENT");
+        assert_eq!(check(acme, who, more).await.apply(), Measure::ReduceLimit);
+        report(bolt, who, "SETTLED");
+        assert_eq!(about(acme, who, &format!("loan check L-{who}"))["apply"], "NONE");
+    }
+    let text = letter(acme, 1, None).await;
+    assert!(text.contains("by other people") && !text.contains("2 lenders"), "{text}");
+    assert_eq!(about(acme, 1, "explain")["last_check"]["measure"], "REVIEW");
+    assert!(!letter(acme, 2, None).await.contains("When we checked"));
+
+    for who in 3..=8 {
+        about(bolt, who, &format!("activity close --case-ref A-{who} --cause ERROR"));
+    }
+    let answer = ask(acme, drawdown(1, &[(IdType::Device, "new-tablet"), device[0]])).await;
+    let counted = answer.expect("the loan runs").shared_identifiers;
+    assert_eq!(counted.iter().map(|it| (it.index, it.review)).collect::<Vec<_>>(), [(1, false)]);
+    assert!(!letter(acme, 1, None).await.contains("When we checked"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn checks_are_destroyed_with_their_loan_at_the_counter() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let acme = rig.node(0);
+    a_mistaken_loan_loses_its_checks(acme).await;
+
+    let loan = v1::ActivityDraft {
+        kind: v1::ActivityKind::Granted.into(),
+        case_ref: "L-7".to_owned(),
+        borrower: Some(borrower(7, &[])),
+        ..Default::default()
+    };
+    let request = v1::RecordActivityRequest { activities: vec![loan], ..Default::default() };
+    let recorded = acme.activities().await.record_activity(request).await.expect("it is recorded");
+    about(acme, 7, "loan check L-7");
+    acme.ask(&format!("erase {} --ground LAW", hex(&recorded.get_ref().statements[0]))).success();
+    assert_eq!(exported(acme, "L-7", &["apply"]), json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn checks_are_destroyed_with_their_loan_in_the_feeds() {
+    let consortium = found(1).run(1).await;
+    a_mistaken_loan_loses_its_checks(&consortium.nodes[0]).await;
+}
+
+async fn a_mistaken_loan_loses_its_checks(node: &Node) {
+    for (who, named, command, kept) in [
+        (1, 1, "activity close --case-ref L-1 --kind GRANTED --cause ERROR", 0),
+        (2, 2, "loan report L-2 --as-of NOW --status REPORTED_IN_ERROR", 0),
+        (3, 9, "loan report L-3 --as-of NOW --status CURRENT --correction", 0),
+        (4, 4, "loan report L-4 --as-of NOW --status CURRENT --correction", 2),
+        (5, 5, "activity close --case-ref L-5", 2),
+    ] {
+        let loan = format!("L-{who}");
+        report(node, who, "CURRENT");
+        ask(node, drawdown(who, &[])).await.expect("the loan runs");
+        // The export stores the first check. The second may still be queued.
+        assert_eq!(exported(node, &loan, &["apply"]), json!([["NONE"]]));
+        ask(node, drawdown(who, &[])).await.expect("the loan runs");
+        about(node, named, &command.replace("NOW", &now().to_string()));
+        assert_eq!(exported(node, &loan, &["apply"]), json!(vec![["NONE"]; kept]), "{command}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_node_and_the_counter_log_a_drawdown_check() {
+    let rig = Rig::new(found(1), Backing::Memory);
+    rig.node(0).reconfigure(|config| config["lookups"]["log"] = "lookups".into());
+    let rig = rig.run().await;
+    let acme = rig.node(0);
+    report(acme, 1, "CURRENT");
+    let request = v1::CheckDrawdownRequest { purpose: "pay-out".to_owned(), ..drawdown(1, &[]) };
+    let tag = ask(acme, request).await.expect("the loan runs").identifiers.remove(0).subject;
+
+    let request = v1::ListLookupsRequest { borrower: Some(borrower(1, &[])), ..Default::default() };
+    let mut parts = owner(acme).call(&request).await.expect("it begins");
+    let mut purposes = Vec::new();
+    while let Some(part) = parts.message().await.expect("it continues") {
+        purposes.extend(part.lookups.into_iter().map(|it| it.purpose));
+    }
+    assert_eq!(purposes, ["pay-out"]);
+    let logged = access_report(&rig, &tag).await.questions;
+    assert_eq!(logged.iter().map(|it| it.call.as_str()).collect::<Vec<_>>(), ["DRAWDOWN"]);
 }

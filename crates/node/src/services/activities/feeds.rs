@@ -24,7 +24,7 @@ use super::drawdown::require_loan_in_feeds;
 use super::in_effect;
 use super::keeping::keep_check;
 use super::list::list_own_activity;
-use super::own::{OwnCase, add_withdrawals, kept_applications};
+use super::own::{OwnCase, add_withdrawals, kept_applications, kept_drawdowns};
 use super::sharing::{ActivityDispute, Sharing};
 use crate::checks::new_row;
 
@@ -122,6 +122,9 @@ impl Sharing for FeedSharing<'_> {
         let (withdrawn, mistaken, unknown) = read_store(move || {
             let (mut withdrawn, mut mistaken, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
             for (index, case) in (0..).zip(cases) {
+                if is_mistake(cause) && case.kind != Some(ActivityKind::Applied) {
+                    mistaken.extend(kept_drawdowns(&node, &case)?);
+                }
                 let before = withdrawn.len() + mistaken.len();
                 if is_mistaken(&case) {
                     mistaken.extend(kept_applications(&node, &case)?);

@@ -130,6 +130,23 @@ pub(super) fn kept_applications(
     Ok(found)
 }
 
+/// The drawdown checks that named the loan with this number.
+pub(super) fn kept_drawdowns(
+    node: &ReadContext,
+    case: &OwnCase,
+) -> Result<Vec<(SubjectTag, StatementId, Time)>, LedgerError> {
+    let mut borrower = node.expand(case.borrower.clone())?;
+    add_loan_identifiers(node, &mut borrower, &case.case_ref)?;
+    let tags: Vec<_> = borrower.tags().collect();
+    let mut checks = node.checks.read(&node.store, &tags, node.now())?;
+    checks.retain(|it| it.is_drawdown() && it.case_ref == case.case_ref);
+    let found = checks.iter().filter_map(|it| {
+        let id = StatementId::from_slice(&it.application)?;
+        Some((SubjectTag::from_slice(&it.subject)?, id, Time::MAX))
+    });
+    Ok(found.collect())
+}
+
 /// Appends the withdrawals of the applications and loans with this number that `cause` would close.
 pub(super) fn add_withdrawals(
     node: &ReadContext,

@@ -6,18 +6,19 @@ use interlock_wire::v1;
 
 use super::super::check_answer::AnswerOptions;
 use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, ReadinessArgs};
-use crate::exit::Exit;
+use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::term::{term, wire};
 
 /// Check a customer before a further drawdown, without counting an application.
 ///
 /// The answer is that of `activity check`. The borrower must have a running loan that you share,
-/// such as an earlier drawdown. Without one, use `activity check`.
+/// such as an earlier drawdown. Without one, or with a new phone, card, device or document, use
+/// `activity check`.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock loan check L-76 --id-number 11010519491231002X --at-least REVIEW || echo 'do not pay out yet'")]
+  interlock loan check L-76 --id-number 11010519491231002X --at-least REVIEW --require-ready || echo 'do not pay out yet'")]
 pub(crate) struct Check {
     /// The number of any running, shared loan of this borrower.
     loan: String,
@@ -58,6 +59,11 @@ impl Check {
         };
         let node = self.node.connect().await?;
         let response = node.call(&request).await?;
+        if response.counts_partial {
+            say(
+                "warning: counts are also partial if the borrower has a document that the loan does not name. In that case, use `activity check`",
+            );
+        }
         let options = AnswerOptions {
             labels,
             at_least: self.at_least,

@@ -253,7 +253,7 @@ fn store(
     outcomes: &mut [LoanOutcome],
     news: Option<&NewsFilter>,
     seed: &mut Seed,
-    feeds: &Feeds,
+    feeds: &mut Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let key = std::mem::take(key);
@@ -284,6 +284,9 @@ fn store(
             destroy_loan(&key, &previous, work);
         }
         row.content_id = seed.bytes::<32>().to_vec();
+    }
+    for tag in &loan.retracted {
+        feeds.erasures.checks.delete_drawdowns(number, *tag, work)?;
     }
     if loan.stored.simulated {
         // The current flag is derived again, and so replaced.

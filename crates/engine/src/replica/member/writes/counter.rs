@@ -109,7 +109,7 @@ impl WriteExecutor<'_, '_> {
         Ok(self.publish(vec![request])?.remove(0).map(drop))
     }
 
-    /// Removes the checks of a deleted application, and keeps an erased entry from being sent again.
+    /// Removes the checks of a deleted application or loan, and keeps an erased entry from being sent again.
     fn note_deletion(
         &mut self,
         write: &CounterWrite,
@@ -124,6 +124,11 @@ impl WriteExecutor<'_, '_> {
                 Some(case_ref),
                 self.work,
             )?;
+        }
+        // Only a close as a mistake cancels deferred updates.
+        let deletes = write.act == CounterWrite::ERASE || (write.closes && item.cancels_deferred);
+        if deletes && let Some((number, tag)) = item.loan.as_deref().zip(tag) {
+            self.feeds.erasures.checks.delete_loan(number, tag, self.work)?;
         }
         if write.act == CounterWrite::ERASE {
             let key = CopyKey::Erasure.of(&item.id);

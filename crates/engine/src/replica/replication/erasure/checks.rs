@@ -4,10 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Span, StatementId, SubjectTag, Time};
+use sha2::{Digest as _, Sha256};
 
 use crate::charter::day_of;
 use crate::ledger::rows::{CheckPage, CheckRow, LoanCheckRow, LoanRow, PackedLoanRow};
-use crate::ledger::{Column, LOAN_CHECKS, LedgerError};
+use crate::ledger::{Column, LOAN_CHECKS, LedgerError, loan_key};
 use crate::replica::replication::erasure::queue::{destroy_key, purge};
 use crate::replica::step::work::Work;
 
@@ -19,7 +20,7 @@ const DELETED_KEPT: Span = Span::from_secs(3_600);
 /// Writes and removes the rows of checks.
 #[derive(Debug, Default)]
 pub(crate) struct StoredChecks {
-    /// When applications were deleted. Their checks may still be on the way to the writer.
+    /// When applications and loans were deleted. Their checks may still be on the way to the writer.
     deleted: BTreeMap<StatementId, Time>,
     /// The day of the last scan for expired checks.
     day: Option<i64>,
@@ -32,7 +33,11 @@ pub(crate) struct StoredChecks {
 impl StoredChecks {
     pub(crate) fn store(&self, rows: &[CheckRow], work: &mut Work<'_>) {
         for row in rows {
-            let id = StatementId::from_slice(&row.application);
+            let id = if row.is_drawdown() {
+                Some(loan_id(&row.subject, &row.case_ref))
+            } else {
+                StatementId::from_slice(&row.application)
+            };
             let deleted_at = id.and_then(|id| self.deleted.get(&id));
             if deleted_at.is_none_or(|at| row.answered_at > Some(at.micros())) {
                 work.draft.put(row.key(), row);
@@ -49,16 +54,51 @@ impl StoredChecks {
         case_ref: Option<&str>,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        if self.deleted.len() == MAX_DELETED {
-            self.deleted.pop_first();
-        }
-        self.deleted.insert(id, work.now);
+        self.note_deleted(id, work.now);
         let mut rows = CheckRow::under(&work.draft, &subject.0)?;
         rows.extend(LoanCheckRow::under(&work.draft, &subject.0)?.into_iter().map(|it| it.check));
-        let same = rows.iter().filter(|it| Some(it.case_ref.as_str()) == case_ref);
+        let same =
+            rows.iter().filter(|it| !it.is_drawdown() && Some(it.case_ref.as_str()) == case_ref);
         let ids: BTreeSet<_> =
             same.filter_map(|it| StatementId::from_slice(&it.application)).chain([id]).collect();
         forget_checks(&ids.into_iter().map(|id| (subject, id, Time::MAX)).collect::<Vec<_>>(), work)
+    }
+
+    /// Removes the drawdown checks of a loan that this step deletes, under all of its borrower's tags.
+    pub(crate) fn delete_loan(
+        &mut self,
+        number: &str,
+        subject: SubjectTag,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        let loan = work.draft.row::<PackedLoanRow>(&loan_key(number))?;
+        let borrower = loan.map(|it| it.0.borrower()).unwrap_or_default();
+        let reported: Vec<_> = borrower.into_iter().flat_map(|it| it.all).collect();
+        let tags = if reported.contains(&subject) { reported } else { vec![subject] };
+        tags.into_iter().try_for_each(|tag| self.delete_drawdowns(number, tag, work))
+    }
+
+    /// Removes the drawdown checks that named a loan under one tag.
+    pub(crate) fn delete_drawdowns(
+        &mut self,
+        number: &str,
+        tag: SubjectTag,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        self.note_deleted(loan_id(&tag.0, number), work.now);
+        for row in CheckRow::under(&work.draft, &tag.0)? {
+            if row.is_drawdown() && row.case_ref == number {
+                destroy(row.key(), work);
+            }
+        }
+        Ok(())
+    }
+
+    fn note_deleted(&mut self, id: StatementId, now: Time) {
+        if self.deleted.len() == MAX_DELETED {
+            self.deleted.pop_first();
+        }
+        self.deleted.insert(id, now);
     }
 
     pub(super) const fn is_expiring(&self) -> bool {
@@ -103,6 +143,11 @@ impl StoredChecks {
     }
 }
 
+/// What stands for a borrower's loan among the deleted ids.
+fn loan_id(tag: &[u8], number: &str) -> StatementId {
+    StatementId(Sha256::digest([tag, number.as_bytes()].concat()).into())
+}
+
 /// Removes each application's checks up to a time, and the loans' summaries of them. That includes the checks of
 /// its case number from before it was recorded.
 pub(crate) fn forget_checks(
@@ -118,7 +163,9 @@ pub(crate) fn forget_checks(
         let Some(named) = all.find(|it| it.application == id.0) else { continue };
         work.rematch.insert(&subject.0);
         let unrecorded = CheckRow::unrecorded_id(&named.case_ref);
-        let is_deleted = |it: &CheckRow| it.application == id.0 || it.application == unrecorded.0;
+        let is_deleted = |it: &CheckRow| {
+            it.application == id.0 || (!named.is_drawdown() && it.application == unrecorded.0)
+        };
         for row in rows.iter().filter(|it| is_deleted(it)) {
             destroy(row.key(), work);
         }

@@ -184,14 +184,38 @@ impl CountedPerson {
         self.checks.iter().rfind(|it| it.findings.is_some() && it.summary.at <= until)
     }
 
+    /// The findings of the last application check up to `at`, and of the drawdown checks since, the oldest first.
+    fn since_last_application(&self, at: Option<Time>) -> Vec<v1::LastCheck> {
+        let is_past = |it: &v1::LastCheck| checked_at(it) <= at.or(Some(Time::MAX));
+        let stored = self.checks.iter().filter_map(findings_of);
+        let mut checks: Vec<_> =
+            self.last_answer.iter().cloned().chain(stored).filter(is_past).collect();
+        // The sort is stable, so a stored check supersedes the counter's copy of it.
+        checks.sort_by_key(checked_at);
+        let application = checks.iter().rposition(|it| !it.drawdown);
+        checks.split_off(application.unwrap_or(0))
+    }
+
+    /// A milder drawdown check ends the earlier activity rules, but not the REVIEW for a type of shared
+    /// identifier that it did not count.
     fn last_check(&self, at: Option<Time>) -> Option<v1::LastCheck> {
-        let stored = self.last_row(at);
-        let is_missing = |answer: &v1::LastCheck| {
-            let answered = answer.at.and_then(|it| interlock_wire::time(&it).ok());
-            stored.map(|it| time(it.summary.at)) < answered
-                && at.is_none_or(|at| answered <= Some(at))
-        };
-        self.last_answer.clone().filter(is_missing).or_else(|| findings_of(stored?))
+        let mut checks = self.since_last_application(at);
+        let last = checks.pop()?;
+        let is_mild = matches!(last.measure(), v1::Measure::None | v1::Measure::Observe);
+        if !is_mild || checked_at(&last) == at {
+            return Some(last);
+        }
+        let mut counted: Vec<_> = last.shared_identifiers.iter().map(|it| it.id_type).collect();
+        for mut earlier in checks.into_iter().rev() {
+            earlier.shared_identifiers.retain(|it| !counted.contains(&it.id_type));
+            if earlier.shared_identifiers.iter().any(|it| it.review) {
+                earlier.activities.clear();
+                earlier.set_measure(v1::Measure::Review);
+                return Some(earlier);
+            }
+            counted.extend(earlier.shared_identifiers.iter().map(|it| it.id_type));
+        }
+        Some(last)
     }
 
     fn check_reasons(&self, part: &v1::BorrowerPart, at: Option<Time>) -> Option<v1::CheckReasons> {
@@ -223,6 +247,10 @@ impl CountedPerson {
             ..Default::default()
         }));
     }
+}
+
+fn checked_at(check: &v1::LastCheck) -> Option<Time> {
+    interlock_wire::time(check.at.as_ref()?).ok()
 }
 
 fn history(

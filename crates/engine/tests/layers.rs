@@ -14,6 +14,7 @@ const LAYERS: &[&str] = &[
     "step::interface",
     "step::heads",
     "step::journal",
+    "step::rematch",
     "step::work",
     "step::backoff",
     "step::idempotency",

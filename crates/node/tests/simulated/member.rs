@@ -74,10 +74,15 @@ impl Member {
         self.book.open().journal.clear();
     }
 
+    /// Opens the store of its node, which is down.
+    pub(crate) fn open_store(&self) -> Store {
+        Store::open(&self.materials("").config.data, [1; 8]).expect("the node has left its store")
+    }
+
     /// Backs up the store of its node, which is down.
     pub(crate) fn back_up(&self) {
         let config = self.materials("").config;
-        let store = Store::open(&config.data, [1; 8]).expect("the node has left its store");
+        let store = self.open_store();
         let keys = ContentKeys::open(&config.content_keys()).expect("a directory for the keys");
         let mut file = std::fs::File::create(self.directory.join("backup")).expect("a new file");
         store.back_up(&keys, self.clock.now(), &mut file).expect("a backup");

@@ -8,6 +8,7 @@ mod entries;
 mod imports;
 mod lender;
 mod model;
+mod outbox;
 mod plan;
 mod renewals;
 mod replays;

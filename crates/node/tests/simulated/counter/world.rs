@@ -35,7 +35,7 @@ const SIGNING_KEY: [u8; 32] = [0x17; 32];
 const NODE: &str = "m0.invalid";
 const COUNTER: &str = "counter.invalid";
 /// Also the latency of every message.
-const TICK: Duration = Duration::from_millis(5);
+pub(super) const TICK: Duration = Duration::from_millis(5);
 /// The node's clock is less than this ahead of the counter's.
 pub(super) const MAX_CLOCK_SKEW: Duration = Duration::from_millis(500);
 const RETRY_AFTER: Duration = Duration::from_millis(100);
@@ -212,6 +212,14 @@ impl World {
         self.settle();
         // By the counter's clock, an earlier write would seem to precede the backup.
         self.advance(MAX_CLOCK_SKEW);
+    }
+
+    /// Kills the node at once, opens its store, and starts the node again.
+    pub(super) fn with_store<T>(&mut self, visit: impl FnOnce(&interlock_store::Store) -> T) -> T {
+        self.kill_node();
+        let result = visit(&self.member.open_store());
+        self.sim.bounce(NODE);
+        result
     }
 
     /// Returns how many loans were dropped because their keys had been destroyed.

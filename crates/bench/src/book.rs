@@ -117,7 +117,8 @@ impl Book {
     async fn aged(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let (loans, nights) =
             (Loans::mixed(self.subjects.unwrap_or(2_000)), self.nights.unwrap_or(730));
-        let (old, measured) = (self.lender("old", loans, Setup::Feeds).await?, nights.min(MONTH));
+        let old = self.lender("old", loans, Setup::Feeds).await?;
+        let measured = nights.min(MONTH);
         old.age(nights - measured).await?;
         let new = self.lender("new", loans, Setup::Feeds).await?;
         let months = schedule.with_rounds(measured).compare([old.nights(), new.nights()]).await?;

@@ -1,5 +1,7 @@
 //! Decides what a recording, a close or another change of an entry queues, and whether it must be deferred.
 
+use std::collections::BTreeSet;
+
 use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::CounterWriteItem;
 use interlock_record::{Activity, WithdrawCause, hex};
@@ -12,12 +14,12 @@ use super::{CaseIds, Planner, put};
 use crate::counter::updates::{closes_as_mistake, update};
 
 impl Planner<'_> {
-    /// Records an activity. `earlier` has the items of the same request.
+    /// Records an activity. `earlier` has the ids of the request's earlier items.
     pub(crate) fn record(
         &self,
         activity: &Activity,
         mut draft: Draft,
-        earlier: &[CounterWriteItem],
+        earlier: &BTreeSet<Vec<u8>>,
     ) -> CounterWriteItem {
         self.follow_move(&mut draft.ids);
         let found = self.found(&draft.ids);
@@ -27,7 +29,7 @@ impl Planner<'_> {
         let is_news =
             known.is_none_or(|it| !it.senders.contains(&0) && !it.senders.contains(&draft.sender));
         let mut item = CounterWriteItem {
-            is_repeat: known.is_some() || earlier.iter().any(|it| it.id == id),
+            is_repeat: known.is_some() || earlier.contains(&id),
             detail: format!("{}, entry {}", activity.kind, hex(&id)),
             id,
             subject: activity.subject.0.to_vec(),

@@ -93,8 +93,11 @@ impl Sharing for CounterSharing<'_> {
         let planner = counter.planner(&node.counter_context, cases).await?;
         let barred = self.barred(&drafts).await?;
         let mut items = Vec::new();
+        let mut ids = BTreeSet::new();
         for ((activity, draft), barred) in entries.into_iter().zip(barred) {
-            items.push(barred.unwrap_or_else(|| planner.record(activity, draft, &items)));
+            let item = barred.unwrap_or_else(|| planner.record(activity, draft, &ids));
+            ids.insert(item.id.clone());
+            items.push(item);
         }
         let write = CounterWrite { items, act: "ACTIVITY".to_owned(), ..CounterWrite::default() };
         let (published, _) = node

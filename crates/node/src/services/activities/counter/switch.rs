@@ -1,6 +1,6 @@
 //! Moves the applications and loans in this member's feeds to the counter, a page at a time.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{FeedActivityRef, MovedActivity};
@@ -73,13 +73,15 @@ impl WriteContext {
             activities.iter().map(|(_, it)| counter.key.moved_draft(self.me, it)).collect();
         let ids: Vec<_> = drafts.iter().flat_map(|it| it.ids.clone()).collect();
         let found = counter.get(&self.counter_context, &ids).await?;
+        let found: BTreeMap<_, _> = found.iter().map(|it| (&it.id, it)).collect();
         let tombstones = counter.held(&self.counter_context, &ids).await?.tombstones;
         let deleted: BTreeSet<_> = tombstones.into_iter().map(|it| it.id).collect();
         let node = self.clone();
         let erased = read_store(move || erased_among(&node.store, ids)).await?;
         let (mut moved, mut withdrawals) = (Vec::new(), Vec::new());
         for ((named, state), draft) in activities.into_iter().zip(drafts) {
-            let entries: Vec<_> = found.iter().filter(|it| draft.ids.contains(&it.id)).collect();
+            let entries: Vec<_> =
+                draft.ids.iter().filter_map(|id| found.get(id).copied()).collect();
             let is_erased = entries.is_empty() && draft.ids.iter().any(|id| erased.contains(id));
             if is_erased && !state.is_retracted {
                 let withdraw = Withdraw { statement: state.id, cause: WithdrawCause::Error };

@@ -221,7 +221,10 @@ notice_ask_reporter = If you have new evidence, send it to the lender that made 
 notice_applies_to_account = Your account at { $lender } is not restricted. Each application for credit is checked separately.
 notice_applies_to_drawdowns = Your account at { $lender } is not restricted, but each drawdown is checked separately.
 notice_check = When we checked your application on { $date }, a program found the following, which can lead to a review of an application or to a lower limit.
-notice_drawdown_check = When we checked your drawdown on { $date }, a program found the following, which can lead to a review of a drawdown or to a lower limit.
+notice_drawdown_check = When we checked your drawdown on { $date }, a program found the following, which can lead us to ask for more proof or to pay out less.
+# Only if the check would have been milder without the running loans.
+notice_check_repayment_helps = Repaying helps: once a lender reports that you have repaid one of these loans, later checks no longer count it as a running loan.
+notice_check_ask_review = If you disagree, you may ask us to review the result of this check.
 # $identifier is notice_identifier.
 notice_check_shared = The { $identifier } in your application has also been used in applications by other people. If it is not yours, or they should not have used it, tell us: we will dispute it with all lenders concerned.
 notice_check_unknown = This notice does not cover the checks of your applications, which we cannot retrieve at the moment. Please ask us again later.

@@ -224,7 +224,10 @@ notice_ask_reporter = 如有新的证明材料，请直接提供给报送机构�
 notice_applies_to_account = 您在{ $lender }的账户未受限制。每笔借款申请另行核查。
 notice_applies_to_drawdowns = 您在{ $lender }的账户未受限制，但每次提款都会单独核查。
 notice_check = 我们于 { $date } 核查您的借款申请时，系统发现以下情况，可能导致申请转入人工审核或额度降低。
-notice_drawdown_check = 我们于 { $date } 核查您的提款时，系统发现以下情况，可能导致提款转入人工审核或额度降低。
+notice_drawdown_check = 我们于 { $date } 核查您的提款时，系统发现以下情况，我们可能因此请您补充证明材料，或减少放款金额。
+# Only if the check would have been milder without the running loans.
+notice_check_repayment_helps = 还款有助于通过核查：上述任一笔借款结清并经放款机构报送后，此后的核查不再将其计入未结清借款。
+notice_check_ask_review = 如您不认可本次核查结果，可以向我们申请复核。
 # $identifier is notice_identifier.
 notice_check_shared = 您申请时使用的{ $identifier }也曾被他人用于申请借款。如该{ $identifier }并非您本人所有，或他人无权使用，请告诉我们，我们会代您向相关机构提出异议。
 notice_check_unknown = 借款申请的核查结果暂时无法查询，本告知书不含该部分内容，请稍后再向我们查询。

@@ -115,7 +115,7 @@ fn add_pending_disputes(
 }
 
 /// Whether the debts may be an impostor's. Disputes of applications and loans are listed without their ground.
-fn may_be_victim(part: &v1::BorrowerPart) -> bool {
+pub(super) fn may_be_victim(part: &v1::BorrowerPart) -> bool {
     part.protection.is_some()
         || part.disputes.iter().chain(&part.pending_disputes).any(|it| {
             (it.ground() == v1::DisputeGround::NotMine || it.activities > 0)

@@ -173,13 +173,31 @@ impl Notice<'_> {
         };
         let mut lines = vec![opening];
         lines.extend(check.activities.iter().map(|account| self.borrowing(account)));
+        if self.repayment_eases(check) {
+            lines.push(msg!(notice_check_repayment_helps));
+        }
         lines.extend(
             (!check.activities.is_empty() && self.part.activities.is_empty())
                 .then(|| msg!(notice_how_to_dispute_activity)),
         );
         let shared = check.shared_id_types().filter_map(identifier);
         lines.extend(shared.map(|identifier| msg!(notice_check_shared, identifier)));
+        if !self.is_restricted() {
+            lines.push(msg!(notice_check_ask_review));
+        }
         lines
+    }
+
+    /// Whether a check would be milder without the borrower's running loans. Its rules all have one measure.
+    fn repayment_eases(&self, check: &v1::CheckReasons) -> bool {
+        let part = self.part;
+        let Some(rule) = check.activities.first() else { return false };
+        check.activities.iter().all(|it| it.kind() == v1::ActivityKind::Granted)
+            && (check.shared_id_types.is_empty() || rule.measure() > v1::Measure::Review)
+            && rule.measure() > part.measure()
+            && part.reported_measure.is_none_or(|own| rule.measure() > own.measure())
+            && part.because() != v1::AppliedBecause::Overridden
+            && !facts::may_be_victim(part)
     }
 
     /// The next change, and the lender's own measure if it outlasts that. Nothing if the letter leads with it.
@@ -223,10 +241,7 @@ impl Notice<'_> {
         if !is_requested && (self.is_restricted() || !is_explained) {
             lines.push(msg!(notice_decided_by, because = self.because()));
         }
-        let is_only_checked = part.last_check.is_some() && !self.is_restricted();
-        if is_only_checked
-            || (self.is_restricted() && part.because() != v1::AppliedBecause::Decided)
-        {
+        if self.is_restricted() && part.because() != v1::AppliedBecause::Decided {
             lines.push(msg!(notice_ask_review));
         }
         lines

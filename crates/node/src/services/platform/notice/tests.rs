@@ -137,3 +137,68 @@ fn every_measure_reason_and_ground_has_its_words() {
         assert_eq!(texts.len(), 8 + 9 + 6);
     }
 }
+
+/// An unrestricted account, whose drawdown check has met a rule of each of these kinds.
+fn checked(
+    measure: v1::Measure,
+    kinds: &[v1::ActivityKind],
+    shared: &[v1::IdType],
+) -> v1::BorrowerPart {
+    let rule = |kind: &v1::ActivityKind| v1::ActivityAccount {
+        kind: (*kind).into(),
+        measure: measure.into(),
+        ..Default::default()
+    };
+    v1::BorrowerPart {
+        because: v1::AppliedBecause::Decided.into(),
+        last_check: Some(v1::CheckReasons {
+            at: Some(at(0)),
+            activities: kinds.iter().map(rule).collect(),
+            shared_id_types: shared.iter().copied().map(i32::from).collect(),
+            drawdown: true,
+        }),
+        ..Default::default()
+    }
+}
+
+#[test]
+fn repayment_is_advised_only_if_it_would_ease_the_check() {
+    use v1::ActivityKind::{Applied, Granted};
+    use v1::IdType::Device;
+    use v1::Measure::{Lock, ReduceLimit, Review};
+
+    let loans = || checked(Review, &[Granted], &[]);
+    let reported_measure = Some(v1::ReportedMeasure { measure: Lock.into(), reported_at: None });
+    let disputes = vec![v1::BorrowerDispute { activities: 3, ..Default::default() }];
+    let because = v1::AppliedBecause::Overridden.into();
+    for (part, helps) in [
+        (loans(), true),
+        (checked(ReduceLimit, &[Granted], &[Device]), true),
+        (checked(Review, &[Granted], &[Device]), false),
+        (checked(Review, &[Granted, Applied], &[]), false),
+        (checked(Review, &[], &[Device]), false),
+        (v1::BorrowerPart { measure: Review.into(), ..loans() }, false),
+        (v1::BorrowerPart { reported_measure, ..loans() }, false),
+        (v1::BorrowerPart { disputes, ..loans() }, false),
+        (v1::BorrowerPart { because, ..loans() }, false),
+    ] {
+        for (language, advice) in
+            [(Language::English, "Repaying helps"), (Language::Chinese, "还款有助于")]
+        {
+            let text = told(&part, language, "UTC");
+            assert_eq!(text.contains(advice), helps, "{text}");
+        }
+    }
+}
+
+#[test]
+fn an_unrestricted_borrower_is_offered_a_review_of_the_check() {
+    let part = checked(v1::Measure::Review, &[v1::ActivityKind::Granted], &[]);
+    for (language, offer, absent) in [
+        (Language::English, "review the result of this check", ["this decision", "limit"]),
+        (Language::Chinese, "不认可本次核查结果", ["该决定", "额度"]),
+    ] {
+        let text = told(&part, language, "UTC");
+        assert!(text.contains(offer) && !absent.iter().any(|it| text.contains(it)), "{text}");
+    }
+}

@@ -2,6 +2,7 @@
 
 mod activity;
 mod check_answer;
+mod check_args;
 mod customers;
 mod demo;
 mod dev;

@@ -1,14 +1,13 @@
 //! `interlock activity check`.
 
 use clap::Args;
-use interlock_record::{IdType, Measure};
 use interlock_wire::v1;
 
 use super::super::check_answer::AnswerOptions;
-use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, ReadinessArgs};
+use super::super::check_args::{ApplicantArgs, CheckArgs, ThresholdArgs};
 use crate::exit::Exit;
 use crate::output::Output;
-use crate::term::{term, wire};
+use crate::term::wire;
 
 /// Record an application and immediately get the measure to apply.
 ///
@@ -28,59 +27,45 @@ Example:
       --at-least REVIEW || echo 'ask for more proof'")]
 pub(crate) struct Check {
     #[command(flatten)]
-    applicant: BorrowerArgs,
-    /// The type of identifier behind the tag; only with --tag.
-    #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = term::<IdType>())]
-    id_type: Option<IdType>,
+    applicant: ApplicantArgs,
     /// This platform's application number. Other members receive only a digest.
     #[arg(long, value_name = "NUMBER")]
     case_ref: String,
     /// An id shared by all applications from one marketplace request, so that they count as one.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     journey: String,
-    /// Exit with code 1 if the measure to apply is at least this severe.
-    #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
-    at_least: Option<Measure>,
+    #[command(flatten)]
+    threshold: ThresholdArgs,
     /// Answer even if the node cannot record the application now.
     #[arg(long)]
     allow_unrecorded: bool,
-    /// Answer from flags alone if the counter cannot be used. In JSON, "seen" is then null.
-    #[arg(long)]
-    allow_unknown_counts: bool,
-    /// Also return scorecard attributes, which need an identity document.
-    #[arg(long)]
-    attributes: bool,
     #[command(flatten)]
-    why: PurposeArgs,
-    #[command(flatten)]
-    readiness: ReadinessArgs,
-    #[command(flatten)]
-    node: NodeArgs,
+    common: CheckArgs,
 }
 
 impl Check {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (applicant, labels) = self.applicant.applicant()?;
+        let (applicant, labels) = self.applicant.borrower.applicant()?;
         let request = v1::CheckApplicationRequest {
             applicant: Some(applicant),
             partial: true,
-            attributes: self.attributes,
+            attributes: self.common.attributes,
             allow_unrecorded: self.allow_unrecorded,
-            allow_unknown_counts: self.allow_unknown_counts,
-            id_type: self.id_type.map_or(0, wire),
+            allow_unknown_counts: self.common.allow_unknown_counts,
+            id_type: self.applicant.id_type.map_or(0, wire),
             case_ref: self.case_ref,
             journey: self.journey,
-            purpose: self.why.purpose,
-            consent: self.why.consent,
+            purpose: self.common.why.purpose,
+            consent: self.common.why.consent,
             ..Default::default()
         };
-        let node = self.node.connect().await?;
+        let node = self.common.node.connect().await?;
         let response = node.call(&request).await?;
         let options = AnswerOptions {
             labels,
-            at_least: self.at_least,
-            attributes: self.attributes,
-            readiness: self.readiness,
+            at_least: self.threshold.at_least,
+            attributes: self.common.attributes,
+            readiness: self.common.readiness,
             warning: not_recorded,
         };
         options.print(response, output)

@@ -20,7 +20,7 @@ pub(super) fn database(rig: &Rig) -> Memory {
     memory.clone()
 }
 
-pub(super) async fn has_copied(node: &Node) {
+pub(crate) async fn has_copied(node: &Node) {
     eventually("the node has copied its entries", async || {
         let status = node.status().await.counter.expect("a counter");
         (status.keeps_history && !status.copying).then_some(()).ok_or_else(|| format!("{status:?}"))

@@ -12,7 +12,7 @@ mod histories;
 mod json_codes;
 mod loan_checks;
 mod loan_reports;
-mod losses;
+pub(crate) mod losses;
 mod members;
 mod naming;
 mod protocol;

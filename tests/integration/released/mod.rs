@@ -20,6 +20,7 @@ mod mixed_consortium;
 mod mixed_versions;
 mod pending_changes;
 pub(crate) mod releases;
+mod renewals;
 mod switching;
 mod upgrading_a_cluster;
 mod upgrading_under_load;

@@ -8,6 +8,7 @@ use serde_json::json;
 
 use super::checks::{exported, letter};
 use super::losses::{database, has_copied};
+use super::replays::import;
 use super::ring_evidence::access_report;
 use super::{
     Backing, Rig, about, application, borrower, check, counts, found, identifier, on_both_stores,
@@ -102,7 +103,8 @@ async fn requires_a_loan(acme: &Node, bolt: &Node) {
 #[tokio::test(flavor = "multi_thread")]
 async fn only_the_identifiers_that_belong_to_the_borrower_are_counted() {
     let rig = Rig::new(found(2), Backing::Memory).run().await;
-    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let acme = rig.node(0);
+    let bolt = rig.node(1);
     let more = [(IdType::Device, "tablet-7"), (IdType::Passport, PASSPORT)];
     for who in 2..=8 {
         check(bolt, who, &more[..1]).await;
@@ -187,6 +189,7 @@ async fn the_borrower_gets_the_reasons_and_results_have_no_application() {
     assert_eq!(about(acme, 1, "loan check L-1")["apply"], "REDUCE_LIMIT");
     let text = letter(acme, 1, None).await;
     assert!(text.contains("When we checked your drawdown") && text.contains("dispute"), "{text}");
+    assert!(text.contains("Repaying helps") && !text.contains("this decision"), "{text}");
     assert_eq!(about(acme, 1, "explain")["last_check"]["drawdown"], true);
     assert_eq!(about(acme, 1, "report person")["checks"][0]["drawdown"], true);
     assert_eq!(exported(acme, "L-1", &["reasons"]), json!([[["DRAWDOWN", "GRANTED"]]]));
@@ -222,7 +225,8 @@ async fn the_borrower_gets_the_reasons_and_results_have_no_application() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_drawdown_ends_the_reasons_of_only_what_it_has_counted() {
     let rig = Rig::new(found(2), Backing::Memory).run().await;
-    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let acme = rig.node(0);
+    let bolt = rig.node(1);
     let device = [(IdType::Device, "tablet-7")];
     for who in 3..=8 {
         check(bolt, who, &device).await;
@@ -289,6 +293,55 @@ async fn a_mistaken_loan_loses_its_checks(node: &Node) {
         ask(node, drawdown(who, &[])).await.expect("the loan runs");
         about(node, named, &command.replace("NOW", &now().to_string()));
         assert_eq!(exported(node, &loan, &["apply"]), json!(vec![["NONE"]; kept]), "{command}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_undo_destroys_checks_at_the_counter() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    has_copied(rig.node(0)).await;
+    only_undone_loans_lose_their_checks(rig.node(0)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_undo_destroys_checks_in_the_feeds() {
+    let consortium = found(1).run(1).await;
+    only_undone_loans_lose_their_checks(&consortium.nodes[0]).await;
+}
+
+async fn only_undone_loans_lose_their_checks(node: &Node) {
+    // A new grant date also withdraws an activity as a mistake.
+    report(node, 3, "CURRENT");
+    about(node, 3, "loan check L-3");
+    let dates = format!("--as-of {} --granted-at {}", now(), day(9));
+    about(
+        node,
+        3,
+        &format!("loan report L-3 --status CURRENT --record-activity --correction {dates}"),
+    );
+
+    // This application has the number of a loan.
+    about(node, 4, "activity record --kind GRANTED --case-ref L-4");
+    about(node, 4, "loan check L-4");
+    node.ask(&import(node, 4, "activity import --kind APPLIED")).success();
+
+    let loan_import = format!("loan import --record-activity --as-of {}", now());
+    for (who, command) in [(1, "activity import"), (2, loan_import.as_str())] {
+        let loan = format!("L-{who}");
+        let undo = import(node, who, command);
+        ask(node, drawdown(who, &[])).await.expect("the loan runs");
+        // The export stores the first check. The second may still be queued.
+        assert_eq!(exported(node, &loan, &["apply"]), json!([["NONE"]]));
+        ask(node, drawdown(who, &[])).await.expect("the loan runs");
+        node.ask(&undo).success();
+        eventually("the checks are destroyed", async || {
+            let left = exported(node, &loan, &["apply"]);
+            if left == json!([]) { Ok(()) } else { Err(format!("{command}: {left}")) }
+        })
+        .await;
+    }
+    for loan in ["L-3", "L-4"] {
+        assert_eq!(exported(node, loan, &["apply"]), json!([["NONE"]]), "{loan}");
     }
 }
 

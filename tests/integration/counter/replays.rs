@@ -82,7 +82,7 @@ async fn counted<const N: usize>(node: &Node) -> [u32; N] {
 }
 
 /// Imports a list with one person's loan, and returns the command that undoes it.
-fn import(node: &Node, who: usize, command: &str) -> String {
+pub(super) fn import(node: &Node, who: usize, command: &str) -> String {
     let (file, row) = (node.path("book.csv"), format!("L-{who},{},{}", person(who), day(5)));
     std::fs::write(&file, format!("loan,id_number,granted_at,status\n{row},CURRENT\n"))
         .expect("it is writable");

@@ -64,7 +64,7 @@ pub struct ApplicationView {
     pub known: bool,
     /// Whether it is recorded. If not, other members do not count it.
     pub recorded: bool,
-    /// The error reason, if `allow_unrecorded` or `allow_unknown_counts` was set and the write failed.
+    /// The error reason, if `allow_unrecorded` or `allow_unknown_counts` was set, and the write or the counter failed.
     pub not_recorded_reason: Option<String>,
     /// How current the answer is.
     pub freshness: FreshnessView,

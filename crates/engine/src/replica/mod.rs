@@ -200,6 +200,7 @@ impl Replica {
             self.defaults.step(ticks, feeds, &mut work)?;
             self.deferred.step(self.loss.0, &mut work)?;
         }
+        member::loans::forget_mistaken_drawdowns(feeds, &mut work)?;
         feeds.erasures.destroy_final(&feeds.charters, &mut feeds.forks, &mut work)?;
         if ticks {
             feeds.erasures.destroy_expired(&feeds.charters, &mut work)?;

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use interlock_engine::ledger::rows::CopyChanges;
+use interlock_engine::ledger::rows::{CheckRow, CopyChanges};
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::replica::Input;
 use interlock_record::StatementId;
@@ -221,12 +221,16 @@ impl CopyWriter<'_> {
         Ok(result)
     }
 
-    /// The input that removes the checks of deleted applications, if there are any.
+    /// The input that removes the checks of deleted applications and loans, if there are any.
     fn forget_checks(self, deleted: &[(Entry, i64)]) -> Option<Input> {
-        let applications = deleted.iter().filter(|(it, _)| it.kind() == ActivityKind::Applied);
-        let forgotten = applications.filter_map(|(entry, at)| {
-            let subject = self.counter.key.open(self.node.me, entry)?.subject;
-            Some((subject, StatementId::from_slice(&entry.id)?, time(*at)))
+        let forgotten = deleted.iter().filter_map(|(entry, at)| {
+            let opened = self.counter.key.open(self.node.me, entry)?;
+            let id = match entry.kind() {
+                ActivityKind::Applied => StatementId::from_slice(&entry.id)?,
+                ActivityKind::Granted => CheckRow::loan_id(&opened.subject.0, &opened.case_ref),
+                ActivityKind::Unspecified => return None,
+            };
+            Some((opened.subject, id, time(*at)))
         });
         let forgotten: Vec<_> = forgotten.collect();
         (!forgotten.is_empty()).then_some(Input::ForgetChecks(forgotten))

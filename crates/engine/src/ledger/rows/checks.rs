@@ -143,6 +143,11 @@ impl CheckRow {
         id
     }
 
+    /// What stands for a borrower's loan when its drawdown checks are deleted.
+    pub fn loan_id(tag: &[u8], number: &str) -> StatementId {
+        StatementId(Sha256::digest([tag, number.as_bytes()].concat()).into())
+    }
+
     /// Whether it checked a drawdown. `case_ref` is then the number of an earlier loan.
     pub fn is_drawdown(&self) -> bool {
         self.application.starts_with(DRAWDOWN_PREFIX)

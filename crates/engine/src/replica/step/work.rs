@@ -61,6 +61,8 @@ pub(crate) struct Work<'a> {
     pub unerased: BTreeMap<SubjectTag, BTreeMap<Position, PositionedStatement>>,
     /// The disputes that were accepted in this step.
     pub disputes: Vec<Dispute>,
+    /// The activities that this member has withdrawn as mistakes in this step.
+    pub mistaken_activities: Vec<(SubjectTag, StatementId)>,
     /// Whether activity goes to a counter.
     pub uses_counter: bool,
     /// Whether runs of similar loan states are stored packed.
@@ -115,6 +117,7 @@ impl<'a> Work<'a> {
             erased: Vec::new(),
             unerased: BTreeMap::new(),
             disputes: Vec::new(),
+            mistaken_activities: Vec::new(),
             uses_counter: false,
             packs_loans: false,
             rematch: ChangedTags::default(),

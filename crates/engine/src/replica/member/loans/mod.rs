@@ -11,6 +11,7 @@ mod defaults;
 mod derive;
 mod disputes;
 mod documents;
+mod drawdowns;
 mod easing;
 mod erased;
 mod flags;
@@ -30,6 +31,7 @@ mod waiting;
 
 pub(crate) use copies::store_copies;
 pub(crate) use counter::{DefaultWatch, keep_upheld};
+pub(crate) use drawdowns::forget_mistaken_drawdowns;
 pub(crate) use erased::bar_loan;
 pub(crate) use recovery::LossRecovery;
 pub use replay::{LoanReplay, ReplayError};

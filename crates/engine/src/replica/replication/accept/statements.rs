@@ -149,6 +149,7 @@ impl Feeds {
             && let (TargetKind::Activity, Some(subject)) = (target.kind, target.subject)
         {
             self.erasures.checks.delete_application((subject, it.statement), None, work)?;
+            work.mistaken_activities.push((subject, it.statement));
         }
         Ok(())
     }

@@ -4,7 +4,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Span, StatementId, SubjectTag, Time};
-use sha2::{Digest as _, Sha256};
 
 use crate::charter::day_of;
 use crate::ledger::rows::{CheckPage, CheckRow, LoanCheckRow, LoanRow, PackedLoanRow};
@@ -34,7 +33,7 @@ impl StoredChecks {
     pub(crate) fn store(&self, rows: &[CheckRow], work: &mut Work<'_>) {
         for row in rows {
             let id = if row.is_drawdown() {
-                Some(loan_id(&row.subject, &row.case_ref))
+                Some(CheckRow::loan_id(&row.subject, &row.case_ref))
             } else {
                 StatementId::from_slice(&row.application)
             };
@@ -85,7 +84,7 @@ impl StoredChecks {
         tag: SubjectTag,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        self.note_deleted(loan_id(&tag.0, number), work.now);
+        self.note_deleted(CheckRow::loan_id(&tag.0, number), work.now);
         for row in CheckRow::under(&work.draft, &tag.0)? {
             if row.is_drawdown() && row.case_ref == number {
                 destroy(row.key(), work);
@@ -143,13 +142,20 @@ impl StoredChecks {
     }
 }
 
-/// What stands for a borrower's loan among the deleted ids.
-fn loan_id(tag: &[u8], number: &str) -> StatementId {
-    StatementId(Sha256::digest([tag, number.as_bytes()].concat()).into())
+/// Whether reports share this loan. A report that changes the grant date deletes its activity, but not the loan.
+pub(crate) fn is_reported(
+    number: &str,
+    tag: SubjectTag,
+    work: &Work<'_>,
+) -> Result<bool, LedgerError> {
+    let loan = work.draft.row::<PackedLoanRow>(&loan_key(number))?;
+    Ok(loan.is_some_and(|PackedLoanRow(row)| {
+        row.grant.is_some() && row.borrower().iter().any(|it| it.all.contains(&tag))
+    }))
 }
 
 /// Removes each application's checks up to a time, and the loans' summaries of them. That includes the checks of
-/// its case number from before it was recorded.
+/// its case number from before it was recorded. A [`CheckRow::loan_id`] removes drawdown checks.
 pub(crate) fn forget_checks(
     applications: &[(SubjectTag, StatementId, Time)],
     work: &mut Work<'_>,
@@ -159,6 +165,12 @@ pub(crate) fn forget_checks(
         let mut summaries = LoanCheckRow::under(&work.draft, &subject.0)?;
         rows.retain(|it| it.summary.at <= until.micros());
         summaries.retain(|it| it.check.summary.at <= until.micros());
+        for row in rows.iter().filter(|it| it.is_drawdown()) {
+            let is_named = CheckRow::loan_id(&row.subject, &row.case_ref) == *id;
+            if is_named && !is_reported(&row.case_ref, *subject, work)? {
+                destroy(row.key(), work);
+            }
+        }
         let mut all = rows.iter().chain(summaries.iter().map(|it| &it.check));
         let Some(named) = all.find(|it| it.application == id.0) else { continue };
         work.rematch.insert(&subject.0);

@@ -33,7 +33,7 @@ mod revival;
 
 pub use aged::activity_kept;
 pub(crate) use aged::note_expiry;
-pub(crate) use checks::forget_checks;
+pub(crate) use checks::{forget_checks, is_reported};
 pub(crate) use holes::{Hole, Witnesses, close_hole, holes_of, note_holes};
 pub(crate) use loans::destroy_loan;
 pub use queue::{destruction_begun, has_unqueued_destruction};

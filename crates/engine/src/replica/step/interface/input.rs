@@ -88,7 +88,7 @@ pub enum Input {
     LookedUp(SubjectTag),
     /// Application checks that this member has answered.
     Checks(Vec<crate::ledger::rows::CheckRow>),
-    /// Applications that no longer exist, each with the time up to which its checks are removed.
+    /// Applications and loans that no longer exist, each with the time up to which its checks are removed.
     ForgetChecks(Vec<(SubjectTag, StatementId, Time)>),
     /// Proofs of equivocation have arrived, verified.
     Forks {

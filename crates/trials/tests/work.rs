@@ -3,10 +3,10 @@
 
 use std::cell::Cell;
 
-use interlock_engine::ledger::rows::{Encoding, LoanState, LoanStatus};
-use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row};
+use interlock_engine::ledger::rows::{Encoding, LoanRow, LoanState, LoanStatus};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row, loan_key, row};
 use interlock_engine::local::{
-    Actor, IdentifierTags, LoanSettings, LocalSettings, RegistrationKind,
+    Actor, CounterUse, IdentifierTags, LoanSettings, LocalSettings, RegistrationKind,
 };
 use interlock_engine::replica::{
     CustomerDraft, CustomerIdentifier, CustomersChange, Input, LoanBatch, LoanReport,
@@ -172,6 +172,10 @@ fn another_members_flag() {
 
 /// The reports on this many loans in one night.
 fn reports(loans: usize, night: u16, status: LoanStatus) -> Input {
+    Input::write(1, loan_batch(loans, night, status))
+}
+
+fn loan_batch(loans: usize, night: u16, status: LoanStatus) -> LoanBatch {
     let state = LoanState {
         as_of: start().plus(Span::from_days(night)).micros(),
         status: status.into(),
@@ -189,8 +193,7 @@ fn reports(loans: usize, night: u16, status: LoanStatus) -> Input {
         granted_at: None,
         application: None,
     };
-    let batch = LoanBatch::new((0..loans).map(report).collect(), Seed::new([1; 32]), Actor::node());
-    Input::write(1, batch)
+    LoanBatch::new((0..loans).map(report).collect(), Seed::new([1; 32]), Actor::node())
 }
 
 #[test]
@@ -255,4 +258,36 @@ fn the_daily_scan_searches_for_the_checks_of_new_loans_only() {
         reads / ITEMS
     });
     assert_eq!(reads_per_loan, [0, 2, 1]);
+}
+
+#[test]
+fn the_hourly_pass_reads_only_the_loans_in_default() {
+    let mut ledger = CountingLedger::default();
+    let forced = SigningPrecondition::Forced { reason: "a test".to_owned(), last_signed: None };
+    let replica = Replica::open(&ledger, consortium().opening(feed(0, 1), forced));
+    let settings = LocalSettings { counter_use: CounterUse::Permanent, ..LocalSettings::default() };
+    let replica = replica.expect("it opens").with_settings(&ledger, settings);
+    let mut replica = replica.expect("it opens").without_clock_check();
+    // Returns the reads, and whether the first loan counts as a default.
+    let mut run = |after: Span, input: Input| {
+        for input in [input, Input::Tick, Input::Tick, Input::Tick] {
+            let step = replica.step(&ledger, start().plus(after), vec![input]);
+            ledger.rows.commit(&step.expect("memory does not fail").changes);
+        }
+        let loan = row::<LoanRow>(&ledger.rows, &loan_key("L-0")).expect("memory does not fail");
+        (ledger.reads.take(), loan.is_some_and(|it| it.counted().has_defaulted))
+    };
+    // The pass over the whole book ends before the loans arrive.
+    run(Span::ZERO, Input::Tick);
+    let mut batch = loan_batch(ITEMS, 0, LoanStatus::Current);
+    batch.reports[0].state.status = LoanStatus::Overdue.into();
+    batch.reports[0].state.days_overdue = 100;
+    batch.reports[0].granted_at = Some(start().minus(Span::from_days(130)).micros());
+    run(Span::ZERO, Input::write(1, batch));
+
+    let (reads, has_defaulted) = run(Span::from_secs(7_200), Input::Tick);
+    assert!(has_defaulted);
+    assert!(reads < ITEMS / 2, "{reads}");
+    let (_, has_defaulted) = run(Span::from_days(181), Input::Tick);
+    assert!(!has_defaulted);
 }

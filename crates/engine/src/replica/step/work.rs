@@ -71,6 +71,8 @@ pub(crate) struct Work<'a> {
     pub rematch: ChangedTags,
     /// With a counter: the statements that this step's withdrawals, disputes and answers name.
     pub contested: BTreeSet<StatementId>,
+    /// With a counter: the keys of the reported loans that have a default.
+    pub defaulted: Vec<Vec<u8>>,
     /// Whether a loan with waiting flags has been queued.
     pub has_queued_flags: bool,
     /// The import whose batch is being applied.
@@ -122,6 +124,7 @@ impl<'a> Work<'a> {
             packs_loans: false,
             rematch: ChangedTags::default(),
             contested: BTreeSet::new(),
+            defaulted: Vec::new(),
             has_queued_flags: false,
             import: None,
             affected: None,

@@ -1,23 +1,22 @@
 //! With a counter, a loan's activity is not signed. The loan is queued whenever its entry may change.
 
 use interlock_record::{
-    Activity, ActivityKind, DisputeGround, Reason, Span, Statement, StatementId, SubjectTag, Time,
+    Activity, ActivityKind, DisputeGround, Reason, Statement, StatementId, SubjectTag, Time,
     WithdrawCause,
 };
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{
-    CountedLoanRow, LoanRow, LoanStatus, OutboxRow, PackedLoanRow, QueuedLoan, QueuedWrite,
-    RequestRow, SentReportRow, StoredRow as _,
+    CountedLoanRow, LoanRow, LoanStatus, OutboxRow, QueuedLoan, QueuedWrite, RequestRow,
+    SentReportRow,
 };
-use crate::ledger::{
-    Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix, loan_key, row,
-};
+use crate::ledger::{Feature, LedgerError, loan_key, row};
 use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::activity::{UpheldActivity, is_disproved, own_activities};
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::news::NewsFilter;
+use crate::replica::member::loans::recheck::DefaultPass;
 use crate::replica::member::loans::switch::follow_activity;
 use crate::replica::member::outbox::deferred::is_replaying;
 use crate::replica::member::outbox::{enqueue, unreadable};
@@ -30,8 +29,6 @@ use crate::timeline::scored_arrears;
 
 const UPHELD: &str = "interlock/upheld/v1\0";
 const UPHELD_AS_REPAID: &str = "interlock/upheld-as-repaid/v1\0";
-/// How often all defaults are checked, and how many loans in one tick.
-const RECHECK: (Span, usize) = (Span::from_secs(3_600), 512);
 
 impl LoanRow {
     /// The date of the latest state, if that ends the loan.
@@ -263,9 +260,7 @@ pub(super) fn marker_key(domain: &str, number: &str, tag: SubjectTag) -> Vec<u8>
 /// Keeps entries in step with what happens to their flags and activity in the feeds.
 #[derive(Debug, Default)]
 pub(crate) struct DefaultWatch {
-    /// Where the current pass over all loans continues.
-    from: Option<Vec<u8>>,
-    began_at: Option<Time>,
+    pass: DefaultPass,
     first_step_at: Option<Time>,
 }
 
@@ -288,21 +283,15 @@ impl DefaultWatch {
                 _ => {}
             }
         }
-        let now = work.now;
-        if self.from.is_none()
-            && self.began_at.is_none_or(|at| !(at..at.plus(RECHECK.0)).contains(&now))
-        {
-            (self.from, self.began_at) = (Some(LOANS.to_vec()), Some(now));
+        self.pass.defaulted.extend(std::mem::take(&mut work.defaulted));
+        if self.pass.begin(work.now) {
             unreadable::expire(work)?;
         }
-        let Some(from) = self.from.take_if(|_| ticks) else { return Ok(()) };
-        let mut rows =
-            work.draft.range(Column::Retention, &from, &end_of_prefix(LOANS), RECHECK.1 + 1)?;
-        self.from = rows.drain(RECHECK.1.min(rows.len())..).next().map(|(key, _)| key);
-        for (_, value) in rows {
-            let PackedLoanRow(row) = PackedLoanRow::decode(&value)?;
-            if row.counted.is_some_and(|it| it.has_defaulted || row.defaults(now).next().is_some())
-            {
+        if !ticks {
+            return Ok(());
+        }
+        for row in self.pass.next_page(work)? {
+            if row.counted.is_some() {
                 reassess(row, feeds, work)?;
             }
         }

@@ -19,6 +19,11 @@ impl LoanRow {
         candidates.flat_map(move |it| it.run_from(from)).filter(|it| default_date(it).is_some())
     }
 
+    /// Whether the loan has a recent default, or the counter was told that it has.
+    pub(super) fn has_default(&self, now: Time) -> bool {
+        self.counted.is_some_and(|it| it.has_defaulted) || self.defaults(now).next().is_some()
+    }
+
     /// The start of the default that the loan was in at `as_of`. Only catching up ends a default, but not
     /// in a back-fill: a later date could raise a count.
     pub(super) fn default_began(&self, as_of: i64) -> Option<i64> {

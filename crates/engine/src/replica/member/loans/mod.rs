@@ -21,6 +21,7 @@ mod merge;
 mod news;
 mod outcome;
 mod plan;
+mod recheck;
 mod recovery;
 mod renewal;
 mod replay;
@@ -305,6 +306,9 @@ fn store(
         for report in &*reports {
             outcomes[*report].running = None;
         }
+    }
+    if work.uses_counter && row.has_default(work.now) {
+        work.defaulted.push(key.clone());
     }
     work.rematch.note_loan_change(&loan.stored, &row);
     waiting::enqueue(number, &key, &mut row, work);

@@ -50,6 +50,7 @@ async def test_counts_are_unknown_during_an_outage(kind: type, sandbox: Sandbox)
             answer = await result(client.check_drawdown(OUTAGE, "L-2", allow_unknown_counts=allow, **CONSENT))
             assert (answer.apply, answer.fallback.reason) == (measure, "COUNTER_UNAVAILABLE")
             assert (answer.counts, answer.complete) == (None, False)
+        assert "application" not in repr(answer.fallback)
 
 
 def test_a_used_budget_does_not_hide_a_lock(node: FakeNode, client: Client) -> None:

@@ -6,6 +6,7 @@ import interlock.v1.Activity.CheckDrawdownRequest;
 import interlock.v1.Activity.CloseActivityRequest;
 import interlock.v1.Activity.DisputeActivityRequest;
 import interlock.v1.Activity.RecordActivityRequest;
+import interlock.v1.PlatformOuterClass.Applicant;
 import interlock.v1.PlatformOuterClass.LookupRequest;
 import interlock.v1.Terms;
 import java.util.Arrays;
@@ -16,6 +17,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Calls about applications and loans. */
 final class Activities {
+  private static final String NOT_RECORDED = "the application was not recorded";
+  private static final String NOT_COMPLETED = "the node could not complete the check";
+
   private final Node node;
   private final Lookups lookups;
   private final Writes writes;
@@ -38,13 +42,9 @@ final class Activities {
             .setAttributes(options.attributes)
             .setAllowUnrecorded(!options.throwsWhenUnavailable)
             .build();
-    LookupRequest substitute =
-        lookup(options)
-            .addApplicants(request.getApplicant())
-            .setPartial(request.getPartial())
-            .build();
+    LookupRequest substitute = lookup(request.getApplicant(), request.getPartial(), options);
     return new ApplicationCheck(node, lookups, substitute, options)
-        .run(ActivitiesGrpc.getCheckApplicationMethod(), request);
+        .run(ActivitiesGrpc.getCheckApplicationMethod(), request, NOT_RECORDED);
   }
 
   CompletableFuture<ApplicationAnswer> check(Drawdown drawdown, LookupOptions options) {
@@ -57,20 +57,19 @@ final class Activities {
             .setConsent(options.consent)
             .setAttributes(options.attributes)
             .build();
-    LookupRequest substitute =
-        lookup(options)
-            .addApplicants(request.getApplicant())
-            .setPartial(request.getPartial())
-            .build();
+    LookupRequest substitute = lookup(request.getApplicant(), request.getPartial(), options);
     return new ApplicationCheck(node, lookups, substitute, options)
-        .run(ActivitiesGrpc.getCheckDrawdownMethod(), request);
+        .run(ActivitiesGrpc.getCheckDrawdownMethod(), request, NOT_COMPLETED);
   }
 
-  private static LookupRequest.Builder lookup(LookupOptions options) {
+  private static LookupRequest lookup(Applicant applicant, boolean partial, LookupOptions options) {
     return LookupRequest.newBuilder()
+        .addApplicants(applicant)
+        .setPartial(partial)
         .setPurpose(options.purpose)
         .setConsent(options.consent)
-        .setAttributes(options.attributes);
+        .setAttributes(options.attributes)
+        .build();
   }
 
   CompletableFuture<Written> record(Collection<Activity> records, WriteOptions options) {

@@ -10,8 +10,8 @@ import java.util.Optional;
 public final class ApplicationAnswer extends ApplicantAnswer {
   private final CheckApplicationResponse response;
 
-  ApplicationAnswer(CheckApplicationResponse response) {
-    super(decision(response), new Freshness(response.getFreshness()), notRecorded(response));
+  ApplicationAnswer(CheckApplicationResponse response, String failure) {
+    super(decision(response), new Freshness(response.getFreshness()), error(response, failure));
     this.response = response;
   }
 
@@ -35,11 +35,9 @@ public final class ApplicationAnswer extends ApplicantAnswer {
     return result.build();
   }
 
-  private static UnavailableException notRecorded(CheckApplicationResponse response) {
+  private static UnavailableException error(CheckApplicationResponse response, String failure) {
     String reason = response.getNotRecordedReason();
-    return reason.isEmpty()
-        ? null
-        : new UnavailableException(reason, "the application was not recorded", null, null);
+    return reason.isEmpty() ? null : new UnavailableException(reason, failure, null, null);
   }
 
   private static ApplicantDecision decision(CheckApplicationResponse response) {

@@ -36,13 +36,14 @@ final class ApplicationCheck {
     this.options = options;
   }
 
+  /** {@code failure} explains a response that carries an error reason. */
   <Q> CompletableFuture<ApplicationAnswer> run(
-      MethodDescriptor<Q, CheckApplicationResponse> method, Q request) {
+      MethodDescriptor<Q, CheckApplicationResponse> method, Q request, String failure) {
     Duration limit = lookups.deadline(options);
     CompletableFuture<CheckApplicationResponse> check =
         Retry.run(node.timer(), limit, left -> node.call(method, request, left));
     if (options.throwsWhenUnavailable || node.isClosed()) {
-      return check.thenApply(ApplicationAnswer::new);
+      return check.thenApply(response -> new ApplicationAnswer(response, failure));
     }
     ScheduledFuture<?> halfway =
         node.timer()
@@ -55,7 +56,7 @@ final class ApplicationCheck {
             (response, error) -> {
               halfway.cancel(false);
               return error == null
-                  ? CompletableFuture.completedFuture(new ApplicationAnswer(response))
+                  ? CompletableFuture.completedFuture(new ApplicationAnswer(response, failure))
                   : fallBack(error);
             })
         .thenCompose(answer -> answer);

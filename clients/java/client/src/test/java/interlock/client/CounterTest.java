@@ -170,6 +170,7 @@ class CounterTest {
     ApplicationAnswer answer = client.checkDrawdown(drawdown.allowUnknownCounts(), OPTIONS);
     assertEquals(Measure.NONE, answer.apply());
     assertTrue(answer.areCountsUnknown() && answer.fallback().orElseThrow().isCounterFailure());
+    assertFalse(answer.fallback().orElseThrow().getMessage().contains("application"));
   }
 
   @Test

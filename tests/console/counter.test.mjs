@@ -85,6 +85,32 @@ test("a check never replaces the account's measure, and a missing one is not an 
   assert.match(await text(page, "#answer"), /at other lenders are unknown/);
 });
 
+test("a drawdown check is named as one, in both languages", async (t) => {
+  const sandbox = new Server(["dev", "--counter", "--listen", "127.0.0.1:0", "-o", "json"], { TMPDIR: temporaryDirectory() });
+  const { socket, console: link, identifiers } = await sandbox.report();
+  const page = await openPage(t, { url: link });
+  t.after(() => sandbox.stop());
+  const borrower = identifiers.find((it) => it.device === "dev-owes").id_number;
+  const run = (command) => interlock([...command.split(" "), "--id-number", borrower, "--node", socket]);
+  async function shows(language, title, answer) {
+    await chooseLanguage(page, language);
+    await search(page, borrower);
+    assert.match(await text(page, "#check"), title);
+    assert.match(await text(page, "#history"), title);
+    assert.match(await text(page, "#answer"), answer);
+  }
+
+  await run("activity record --kind GRANTED --case-ref L-1");
+  await run("loan check L-1");
+  await page.goto(link);
+  await shows("en", /Last drawdown check/, /Our last drawdown check, on .*, called for this/);
+  await shows("zh", /最近一次提款核查/, /核查提款的结果。账户本身没有措施/);
+
+  await run("review override --measure OBSERVE --until 1d --by li --why verified");
+  await shows("en", /Last drawdown check/, /Our last drawdown check, on .*, before any manual action/);
+  await shows("zh", /最近一次提款核查/, /核查提款的结果为“.+”（未计入人工处理）/);
+});
+
 test("a clerk disputes a device, and another lender answers", async (t) => {
   const page = await enter(t, "li.na");
   await search(page, ring.search);

@@ -142,16 +142,14 @@ impl StoredChecks {
     }
 }
 
-/// Whether reports share this loan. A report that changes the grant date deletes its activity, but not the loan.
+/// Whether reports still name this borrower's loan. A correction can delete the activity of a loan that exists.
 pub(crate) fn is_reported(
     number: &str,
     tag: SubjectTag,
     work: &Work<'_>,
 ) -> Result<bool, LedgerError> {
     let loan = work.draft.row::<PackedLoanRow>(&loan_key(number))?;
-    Ok(loan.is_some_and(|PackedLoanRow(row)| {
-        row.grant.is_some() && row.borrower().iter().any(|it| it.all.contains(&tag))
-    }))
+    Ok(loan.is_some_and(|row| row.0.borrower().iter().any(|it| it.all.contains(&tag))))
 }
 
 /// Removes each application's checks up to a time, and the loans' summaries of them. That includes the checks of

@@ -11,7 +11,7 @@ mod ci {
     const LOANS: [(&str, [&str; 3]); 4] = [
         ("steady", ["CURRENT", "CURRENT", "CURRENT"]),
         ("early", ["CURRENT", "SETTLED", "SETTLED"]),
-        ("late", ["CURRENT", "CURRENT", "SETTLED"]),
+        ("later", ["CURRENT", "CURRENT", "SETTLED"]),
         // The last report equals the one that today's program has sent, but is news to the counter.
         ("reopened", ["CURRENT", "SETTLED", "CURRENT"]),
     ];

@@ -192,6 +192,36 @@ tests:
         eval_time: 40m
         exp_samples: [{ labels: '{alertname="InterlockNoPeerConnected"}', value: 1 }]
 
+  - name: InterlockAbsenceBlocks
+    interval: 1m
+    input_series:
+      - { series: 'interlock_absence_blocks{job="interlock", instance="acme", kind="ERASURES"}', values: '0x10 1x30' }
+      - { series: 'interlock_absence_blocks{job="interlock", instance="acme", kind="VOTES"}', values: '0x40' }
+      - { series: 'interlock_peer_reached{job="interlock", instance="acme", peer="coil"}', values: '1x40' }
+      - { series: 'interlock_peer_heard{job="interlock", instance="acme", peer="coil"}', values: '1x40' }
+    alert_rule_test:
+      - { alertname: InterlockAbsenceBlocks, eval_time: 25m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 26m
+        exp_samples: [{ labels: '{alertname="InterlockAbsenceBlocks"}', value: 1 }]
+
+  # The absent members raise no alerts of their own.
+  - name: InterlockMembersAbsent
+    interval: 1m
+    input_series:
+      - { series: 'interlock_absent_members{job="interlock", instance="acme"}', values: '0x10 33x30' }
+      - { series: 'interlock_peer_reached{job="interlock", instance="acme", peer="bolt"}', values: '1x10 0x30' }
+      - { series: 'interlock_peer_heard{job="interlock", instance="acme", peer="bolt"}', values: '1x10 0x30' }
+      - { series: 'interlock_peer_reached{job="interlock", instance="acme", peer="coil"}', values: '1x40' }
+      - { series: 'interlock_peer_heard{job="interlock", instance="acme", peer="coil"}', values: '1x40' }
+    alert_rule_test:
+      - { alertname: InterlockMembersAbsent, eval_time: 25m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 26m
+        exp_samples: [{ labels: '{alertname="InterlockMembersAbsent"}', value: 1 }]
+
   # The other node is upgraded, which takes ten minutes; later it stays away. One that has left has no series.
   - name: InterlockPeerNotConnected
     interval: 1m

@@ -156,12 +156,41 @@ groups:
             `interlock node peers` shows why each connection fails.
           runbook: docs/guides/troubleshooting.md#a-peer-is-not-connected
 
+      - alert: InterlockAbsenceBlocks
+        expr: >-
+          interlock_absence_blocks == 1
+          and on (job, instance) max by (job, instance) (interlock_peer_reached + interlock_peer_heard) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Absent members block {{ $labels.kind }} on {{ $labels.instance }}"
+          description: >-
+            Too few members are connected. `interlock node status` says who is absent, and what that means. Do not restart
+            the node while SIGNING_AFTER_RESTART is blocked.
+          runbook: docs/guides/monitoring.md#absent-members
+
+      - alert: InterlockMembersAbsent
+        # Keep this rule before the next one, whose alerts it replaces.
+        expr: >-
+          interlock_absent_members > 3
+          and on (job, instance) max by (job, instance) (interlock_peer_reached + interlock_peer_heard) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} members are not connected to Interlock on {{ $labels.instance }}"
+          description: >-
+            Their flags and repayments arrive late. `interlock node peers` shows why each connection fails.
+          runbook: docs/guides/monitoring.md#absent-members
+
       - alert: InterlockPeerNotConnected
         # In one direction or both. Members that have left the consortium have no series. Where all are missing, one alert
         # is enough.
         expr: >-
           interlock_peer_reached * interlock_peer_heard == 0
           and on (job, instance) max by (job, instance) (interlock_peer_reached + interlock_peer_heard) > 0
+          unless (
+            interlock_peer_reached + interlock_peer_heard == 0
+            and on (job, instance) ALERTS{alertname="InterlockMembersAbsent", alertstate="firing"})
         for: 15m
         labels: { severity: warning }
         annotations:

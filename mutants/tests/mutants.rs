@@ -16,7 +16,7 @@ const SEEDS: u64 = 200;
 /// Every so many seeds a trial runs again, to see that it repeats.
 const REPEATED: u64 = 8;
 const SHAPE: TrialShape =
-    TrialShape { members: 7, lasts: Span::from_secs(3_600), faults: 14, statements: 30 };
+    TrialShape { members: 7, absent: 0, lasts: Span::from_secs(3_600), faults: 14, statements: 30 };
 
 /// A state that no trial reaches while this mistake is active: that is how it shows.
 fn unreachable_state(mistake: Mutant) -> Option<State> {

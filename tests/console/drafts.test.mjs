@@ -156,7 +156,11 @@ test("the commands on the page complete the vote, and the pending version is ann
   await runCommands(proposer, bolt, 1);
   await reloadUntil(rival, "main", /This draft is not open/);
   await page.goto("/");
-  assert.match(await page.locator(".announcement").innerText(), /^Charter version 2 takes effect on /);
+  assert.match(await page.locator(".announcement").first().innerText(), /^Charter version 2 takes effect on /);
+  for (const path of ["/", "/policy"]) {
+    await page.goto(path);
+    assert.match(await page.locator("main").innerText(), /Our draft .+ of charter version 2 was overtaken/, path);
+  }
 });
 
 test("a draft shows who would await approval", async (t) => {

@@ -3,6 +3,7 @@
 //!
 //! Nothing here sleeps to let things happen: [`eventually`] polls for a condition, with a deadline.
 
+mod absent_members;
 mod alerting;
 mod amending;
 mod applicants;
@@ -17,6 +18,7 @@ mod breaker;
 mod calls;
 mod canaries;
 mod casework;
+mod charter_history;
 mod charter_mistakes;
 mod clock_jumps;
 mod clocks;
@@ -44,6 +46,7 @@ mod explaining;
 mod failover;
 mod feeds;
 mod flooding;
+mod fork_recovery;
 mod golden;
 mod governed;
 mod health;

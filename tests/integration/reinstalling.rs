@@ -8,6 +8,7 @@ use crate::eventually;
 use crate::governed::{alike, said};
 use crate::hostile::{Mask, feed, reason};
 use crate::node::Node;
+use crate::stepping::step;
 
 const MEMBERS: [&str; 3] = ["acme", "bolt", "cato"];
 
@@ -15,6 +16,14 @@ async fn restart(node: &mut Node) {
     node.kill();
     node.start();
     node.answers().await;
+}
+
+fn lose_disk(node: &mut Node) {
+    node.kill();
+    std::fs::remove_dir_all(node.path("data")).expect("the store exists");
+    for file in ["last-signed", "last-signed.commit"] {
+        std::fs::remove_file(node.path(file)).expect("the file exists");
+    }
 }
 
 async fn waits_for(node: &Node, code: DiagnosticCode, members: &[&str]) {
@@ -42,11 +51,7 @@ async fn reinstalled() -> Consortium {
     acme.raise(flag(tag(2), Severity::High)).await;
     alike(&[acme, cato]).await;
     cato.kill();
-    acme.kill();
-    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
-    for file in ["last-signed", "last-signed.commit"] {
-        std::fs::remove_file(acme.path(file)).expect("the file exists");
-    }
+    lose_disk(acme);
     bolt.start();
     acme.start();
     acme.answers().await;
@@ -77,6 +82,77 @@ async fn a_reinstalled_node_waits_for_the_only_member_with_its_last_record() {
     for node in &consortium.nodes {
         assert_eq!(node.status().await.equivocations, 0, "{}", node.name);
     }
+}
+
+fn snapshot_path(node: &Node) -> std::path::PathBuf {
+    node.home.with_file_name(format!("snapshot-{}", node.name))
+}
+
+/// Copies all files of a stopped node, including `last-signed`, as a machine's snapshot does.
+pub(crate) fn take_snapshot(node: &Node) {
+    let mut copy = std::process::Command::new("cp");
+    copy.arg("-a").arg(&node.home).arg(snapshot_path(node));
+    assert!(copy.status().expect("cp runs").success());
+}
+
+pub(crate) fn roll_back(node: &Node) {
+    std::fs::remove_dir_all(&node.home).expect("the directory exists");
+    std::fs::rename(snapshot_path(node), &node.home).expect("a snapshot exists");
+}
+
+async fn hears_half(node: &Node) {
+    node.answers().await;
+    eventually("half of the others have answered", async || {
+        let why = node.status().await.not_signing;
+        (why.is_empty() || why.contains("otherwise it signs in")).then_some(()).ok_or(why)
+    })
+    .await;
+}
+
+/// Steps the clocks once the first node counts down or signs, and has it sign its next record.
+async fn signs_at(nodes: &[Node], time: &str, sequence: u8) {
+    hears_half(&nodes[0]).await;
+    for node in nodes {
+        step(node, time).await.expect("the clock is stepped");
+    }
+    nodes[0].signs().await;
+    nodes[0].raise(flag(tag(sequence), Severity::High)).await;
+    alike(&nodes.iter().collect::<Vec<_>>()).await;
+    let status = nodes[1].status().await;
+    assert_eq!((status.records, status.equivocations), (u64::from(sequence), 0));
+}
+
+#[tokio::test]
+async fn half_of_the_others_are_enough_after_a_restart_a_rollback_and_a_lost_disk() {
+    let mut consortium = Consortium::found(&["acme", "bolt", "cato", "dune", "echo"])
+        .configure("seen_every = '36500d'\nclock.stands_at = '2026-03-01T00:00:00Z'\n");
+    let nodes = &mut consortium.nodes[..3];
+    for node in nodes.iter_mut().rev() {
+        node.start();
+        node.answers().await;
+    }
+    signs_at(nodes, "2026-03-01T00:00:10Z", 1).await;
+
+    nodes[0].terminate().await;
+    nodes[0].edit("node.toml", "00:00:00Z", "00:00:10Z");
+    take_snapshot(&nodes[0]);
+    nodes[0].start();
+    signs_at(nodes, "2026-03-01T00:00:20Z", 2).await;
+
+    nodes[0].kill();
+    roll_back(&nodes[0]);
+    nodes[0].edit("node.toml", "00:00:10Z", "00:00:20Z");
+    nodes[0].start();
+    signs_at(nodes, "2026-03-01T00:00:30Z", 3).await;
+
+    lose_disk(&mut nodes[0]);
+    nodes[0].edit("node.toml", "00:00:20Z", "00:00:30Z");
+    nodes[0].start();
+    hears_half(&nodes[0]).await;
+    step(&nodes[0], "2026-03-01T00:05:00Z").await.expect("the clock is stepped");
+    waits_for(&nodes[0], DiagnosticCode::AwaitingAllMembers, &["dune", "echo"]).await;
+    signs_at(nodes, "2026-03-01T00:10:30Z", 4).await;
+    assert!(!nodes[0].path("last-signed.unconfirmed").exists());
 }
 
 #[tokio::test]

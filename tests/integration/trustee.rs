@@ -336,6 +336,7 @@ async fn repayments_that_a_removal_voids_are_shown_and_can_be_restored() {
         "partial": false,
     });
     assert_eq!(refused.json["voided"]["effects"][0], effect, "{refused:?}");
+    assert!(refused.stderr.contains("cannot sign, so it needs a trustee"), "{refused:?}");
     refused.fails_with("the repayment of 1 flag and 1 running loan is lost");
     let [one, two] = SIGNERS.map(|member| consortium.sign(&draft, member));
     let apply = ["charter", "apply", word(&draft), "--void-records", "--late"];

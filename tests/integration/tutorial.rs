@@ -74,7 +74,7 @@ mod ci {
         #[ignore = "needs PostgreSQL"]
         counter_charter: "guides/counter-charter";
         #[ignore = "needs PostgreSQL"]
-        going_live: "guides/production";
+        going_live: "guides/production" "guides/leaving";
         #[ignore = "needs PostgreSQL"]
         running_a_counter: "guides/running-a-counter";
     }

@@ -26,6 +26,8 @@ sections! {
     SILENT_MEMBER = "guides/troubleshooting.md", "A member has stopped reporting";
     OUTBOUND_ONLY = "running.md", "Nodes that cannot be dialled";
     NOT_CONNECTED = "guides/troubleshooting.md", "A peer is not connected";
+    ABSENT_MEMBERS = "guides/monitoring.md", "Absent members";
+    MEMBERS_THAT_LEAVE = "reference/governance.md", "Members that leave";
     CONFIGURATION = "reference/configuration.md", "Node settings";
     PRODUCTION = "guides/production.md", "Go live";
     COUNTER_SETUP = "guides/production.md", "3. Start the counter";
@@ -34,6 +36,7 @@ sections! {
     HELD_RECORDS = "guides/held-records.md", "Accept held records";
     MOVE_A_NODE = "running.md", "Move a node";
     UPGRADE = "guides/upgrade.md", "Upgrade a node";
+    LEAVING = "guides/leaving.md", "Leave the consortium";
     NEW_PEPPER = "guides/pepper.md", "Rotate the pepper";
     CHARTER_FORK = "reference/governance.md", "Conflicting charter versions";
     COUNTER_IN_CHARTER = "guides/counter-charter.md", "Name the counter in the charter";

@@ -5,6 +5,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use interlock_rules::charter::Charters;
 use interlock_wire::{WARNING_HEADER, v1};
 use tokio::runtime::Handle;
 use tonic::metadata::BinaryMetadataValue;
@@ -53,6 +54,8 @@ pub struct Client {
     token: Bearer,
     /// The streams that use `token`, by node.
     streams: Arc<Mutex<BTreeMap<usize, Arc<LookupStream>>>>,
+    /// The last result of [`Self::verified_charters`].
+    pub(crate) verified: Arc<Mutex<Option<Charters>>>,
     runtime: Handle,
     reason: Option<BinaryMetadataValue>,
     pub(crate) timeout: Duration,
@@ -278,7 +281,18 @@ impl Client {
     ) -> Self {
         let nodes = Arc::new(Nodes::new(connections));
         let (address, streams, runtime) = (address.clone(), Arc::default(), Handle::current());
-        Self { address, nodes, token, streams, runtime, reason: None, timeout, on_warning }
+        let verified = Arc::default();
+        Self {
+            address,
+            nodes,
+            token,
+            streams,
+            verified,
+            runtime,
+            reason: None,
+            timeout,
+            on_warning,
+        }
     }
 }
 

@@ -10,7 +10,7 @@ use crate::view::DiagnosticView;
 /// `None` if the code has no entry or an argument is missing: show the node's sentence instead.
 pub fn message(diagnostic: &DiagnosticView) -> Option<Message> {
     clock(diagnostic)
-        .or_else(|| signing(diagnostic))
+        .or_else(|| signing(diagnostic).map(|reason| with_wait(reason, diagnostic)))
         .or_else(|| connection(diagnostic))
         .or_else(|| borrower(diagnostic))
 }
@@ -107,6 +107,15 @@ fn signing(diagnostic: &DiagnosticView) -> Option<Message> {
     })
 }
 
+/// Adds when the node will sign without the absent members, if it says so.
+fn with_wait(reason: Message, diagnostic: &DiagnosticView) -> Message {
+    match diagnostic.arg("more_groups").zip(diagnostic.arg("wait_seconds")) {
+        Some(("0", seconds)) => msg!(node_signs_in, reason, seconds),
+        Some((groups, seconds)) => msg!(node_signs_after, reason, seconds, groups),
+        None => reason,
+    }
+}
+
 fn connection(diagnostic: &DiagnosticView) -> Option<Message> {
     let arg = |name| diagnostic.arg(name);
     Some(match diagnostic.code {
@@ -130,7 +139,7 @@ fn connection(diagnostic: &DiagnosticView) -> Option<Message> {
 mod tests {
     use interlock_i18n::Language;
     use interlock_types::clock::ClockProblem;
-    use interlock_types::not_signing::NotSigning;
+    use interlock_types::not_signing::{Fallback, NotSigning};
     use interlock_wire::Diagnose as _;
     use interlock_wire::v1::Diagnostic;
 
@@ -155,9 +164,14 @@ mod tests {
                 "快 2.000 秒",
             ),
             (
-                NotSigning::AwaitingPeers { answered: 1, needed: 2, groups },
+                NotSigning::AwaitingPeers {
+                    answered: 1,
+                    needed: 2,
+                    groups,
+                    fallback: Some(Fallback { more_groups: 0, wait_seconds: 7 }),
+                },
                 Language::English,
-                "1 of 2 groups have answered; waiting for bolt",
+                "1 of 2 groups have answered; waiting for bolt; otherwise it signs in 7 s",
             ),
         ] {
             let text = translate(cause.diagnostic()).expect(expected).text(language);

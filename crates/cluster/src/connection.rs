@@ -62,6 +62,7 @@ pub struct Session {
     servers: Arc<Servers>,
     current: Mutex<Option<(usize, Arc<Connection>)>>,
     pub(crate) is_pooled: OnceCell<bool>,
+    statement_timeout: Duration,
 }
 
 pub(crate) struct Connection {
@@ -100,13 +101,24 @@ impl From<Failure> for Error {
 
 impl Session {
     pub(crate) fn new(servers: &Arc<Servers>) -> Self {
-        Self { servers: Arc::clone(servers), current: Mutex::new(None), is_pooled: OnceCell::new() }
+        Self {
+            servers: Arc::clone(servers),
+            current: Mutex::new(None),
+            is_pooled: OnceCell::new(),
+            statement_timeout: TIMEOUT,
+        }
     }
 
     /// Another connection to the same servers.
     #[must_use]
     pub fn another(&self) -> Self {
         Self::new(&self.servers)
+    }
+
+    /// Another connection, on which a statement may take this much longer.
+    #[must_use]
+    pub fn with_extra_time(&self, extra: Duration) -> Self {
+        Self { statement_timeout: TIMEOUT + extra, ..self.another() }
     }
 
     /// Runs one statement in a transaction of its own, and returns once that has been committed.
@@ -163,7 +175,7 @@ impl Session {
         let mut call = std::pin::pin!(call);
         let error = loop {
             let before = connection.received_bytes.load(Relaxed);
-            match timeout(TIMEOUT, &mut call).await {
+            match timeout(self.statement_timeout, &mut call).await {
                 Ok(Ok(answer)) => return Ok(answer),
                 Ok(Err(cause)) => break Error::from_driver(&cause),
                 Err(_) => {}

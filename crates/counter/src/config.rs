@@ -13,9 +13,10 @@ use interlock_node::config::{
 use interlock_node::custody::SecretAccess;
 use interlock_node::system::clock::Clock;
 use interlock_record::{Digest, MemberId, SigningKey, Span};
+use interlock_rules::charter::Charters;
 use serde::Deserialize;
 
-use crate::options::{Options, read_charters};
+use crate::options::{Options, read_charters, read_unverified};
 use crate::store::Store;
 
 const MIN_LOG_RETENTION: Span = Span::from_days(1);
@@ -76,14 +77,32 @@ impl Config {
         self.options_with(&*secret(&self.signing_key, self.access()).context("signing_key")?)
     }
 
+    /// As [`Self::options`], without verifying the charter's signatures. [`crate::Counter::start`] verifies
+    /// the versions that the database lacks.
+    ///
+    /// # Errors
+    /// As [`Self::options`].
+    pub fn options_to_start(&self) -> anyhow::Result<Options> {
+        let seed = secret(&self.signing_key, self.access()).context("signing_key")?;
+        self.read_options(&seed, |text| read_unverified(text, None))
+    }
+
     /// As [`Self::options`], with a signing key that has no file yet.
     ///
     /// # Errors
     /// As [`Self::options`].
     pub fn options_with(&self, seed: &[u8; 32]) -> anyhow::Result<Options> {
+        self.read_options(seed, read_charters)
+    }
+
+    fn read_options(
+        &self,
+        seed: &[u8; 32],
+        read: fn(&str) -> anyhow::Result<Charters>,
+    ) -> anyhow::Result<Options> {
         let unreadable = || format!("cannot read the charter {}", self.charter.display());
         let charter = interlock_files::read_to_string(&self.charter).with_context(unreadable)?;
-        let charters = read_charters(&charter).with_context(unreadable)?;
+        let charters = read(&charter).with_context(unreadable)?;
         let key_check = self.key_check.or(charters.counter().map(|it| it.key_check)).context(
             "key_check: required, because the charter file names no counter. Use a newer `interlock charter export`, or set what `interlock counter key` printed",
         )?;

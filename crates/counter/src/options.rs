@@ -46,7 +46,7 @@ impl Options {
     }
 
     /// As [`Self::initialise`], for an empty or restored database. Answers are then incomplete until the
-    /// members have confirmed their entries.
+    /// members have confirmed their entries. The signatures of restored charter versions are verified.
     ///
     /// # Errors
     /// As [`Self::initialise`].
@@ -57,6 +57,7 @@ impl Options {
             let recovery = recovery::begin(&read_charters(&self.charter)?, now, window);
             return Ok(self.create_tables(&self.charter, now, Some(&recovery)).await?);
         }
+        read_charters(&self.stored().await?.file).map_err(unusable)?;
         self.store.add_history().await?;
         loop {
             let mut rows = Transaction::new(Arc::new(self.stored().await?));
@@ -140,24 +141,29 @@ impl Options {
 
     pub(crate) async fn stored(&self) -> Result<Consortium, StoreError> {
         let settings = self.store.read(&Query::default()).await?.settings;
-        self.verify(settings.ok_or(StoreError::NotInitialised)?)
+        self.verify(settings.ok_or(StoreError::NotInitialised)?, None)
     }
 
-    pub(crate) fn verify(&self, settings: Settings) -> Result<Consortium, StoreError> {
+    /// Checks that these settings are this counter's. `cached` has the versions that were read before.
+    pub(crate) fn verify(
+        &self,
+        settings: Settings,
+        cached: Option<&Charters>,
+    ) -> Result<Consortium, StoreError> {
         let Settings { revision, created_at, identity, charters: file, recovery } = settings;
         let Some(schema @ 1..=HISTORY_SCHEMA) = identity.first().copied() else {
             return Err(unusable("its schema needs a newer version of Interlock"));
         };
-        let consortium = read_charters(&self.charter).map_err(unusable)?.consortium();
+        let (first, _) = file::read("the charter", &self.charter).map_err(unusable)?;
         for (part, expected, why) in [
-            (1..33, consortium.0, "it belongs to another consortium"),
+            (1..33, first.id().0, "it belongs to another consortium"),
             (33..65, self.key_check.0, "it was set up with another key_check"),
         ] {
             if identity.get(part) != Some(&expected[..]) {
                 return Err(unusable(why));
             }
         }
-        let charters = read_charters(&file).map_err(unusable)?;
+        let charters = read_unverified(&file, cached).map_err(unusable)?;
         let recovery = Recovery::decode(&recovery.unwrap_or_default()[..]).map_err(unusable)?;
         Ok(Consortium { schema, revision, created_at, charters, file, recovery })
     }
@@ -170,4 +176,10 @@ fn unusable(why: impl std::fmt::Display) -> StoreError {
 pub(crate) fn read_charters(text: &str) -> anyhow::Result<Charters> {
     let (first, later) = file::read("the charter", text)?;
     Ok(Charters::first(first).with_all("the charter", &later)?)
+}
+
+/// As [`read_charters`], without verifying signatures. That happens when a version is stored.
+pub(crate) fn read_unverified(text: &str, cached: Option<&Charters>) -> anyhow::Result<Charters> {
+    let (first, later) = file::read("the charter", text)?;
+    Ok(Charters::cached_or_first(cached, first, &later).with_stored("the charter", &later)?)
 }

@@ -86,7 +86,8 @@ impl Worker {
             }
             let mut snapshot = self.store.read(&query).await?;
             if let Some(settings) = snapshot.settings.take() {
-                consortium.send_replace(Arc::new(options.verify(settings)?));
+                let changed = options.verify(settings, Some(&rows.consortium.charters))?;
+                consortium.send_replace(Arc::new(changed));
                 return Ok(None);
             }
             rows.load(query, snapshot)?;

@@ -2,8 +2,7 @@
 //! No clock, no I/O, no floating point, no unordered iteration.
 #![deny(clippy::float_arithmetic, clippy::disallowed_methods, clippy::disallowed_types)]
 
-use interlock_rules::finality;
-pub use interlock_rules::{breaker, charter, evidence, limits, policy, timeline};
+pub use interlock_rules::{breaker, charter, evidence, finality, limits, policy, timeline};
 pub use interlock_text as text;
 
 pub mod ledger;

@@ -43,7 +43,6 @@ protection_no_stacking_rule = no activity rule of the policy reaches REVIEW
 protection_too_few_lenders = too few lenders for any activity rule to reach REVIEW for a new applicant: that takes { $needed } independent lenders, and the charter has { $lenders }
 protection_stacking_why = a loan stacker can borrow from every member without being questioned
 protection_stacking_fix = admit more lenders, or adopt a policy such as `fast` or `cautious`, which need three: { $see }
-protection_stacking_skipped = the activity rules were not checked, because the charter could not be read
 protection_unshared = running loans that are not shared with the counter: { $count } of { $running }
 protection_unshared_why = no lender's application check counts them, so their borrowers can stack loans
 protection_unshared_fix = where you have the borrower's consent, report them with record_activity and granted_at, or import them with --record-activity

@@ -43,7 +43,6 @@ protection_no_stacking_rule = 策略中没有能达到 REVIEW 的多头借贷规
 protection_too_few_lenders = 机构太少，任何多头借贷规则都无法使新申请人达到 REVIEW：需要 { $needed } 家独立机构，章程中只有 { $lenders } 家
 protection_stacking_why = 多头借贷者可以向每家机构借款而不被要求补充证明
 protection_stacking_fix = 请接纳更多机构，或改用 `fast`、`cautious` 等只需三家机构的策略：{ $see }
-protection_stacking_skipped = 无法读取章程，未检查多头借贷规则
 protection_unshared = { $running } 笔未结清贷款中，有 { $count } 笔未共享给计数服务
 protection_unshared_why = 任何机构的申请核查都不会计入这些贷款，其借款人可以多头借贷
 protection_unshared_fix = 如已取得借款人授权，请在上报时设置 record_activity 和 granted_at，或在导入时加上 --record-activity

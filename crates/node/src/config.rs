@@ -93,7 +93,7 @@ pub struct Config {
     /// Whether the items of a batch also share rows, which programs before 0.3 cannot read.
     #[serde(default)]
     pub batched_rows: bool,
-    /// How often it publishes which heads it has seen. Default: 60s.
+    /// How often it publishes which heads it has seen. Default: 60s to 1h, by the number of members.
     pub seen_every: Option<Span>,
     /// How often it looks for what is past its retention. Default: 1h.
     pub retention_every: Option<Span>,

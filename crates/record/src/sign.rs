@@ -5,15 +5,23 @@
 //! verification refuses, and then honest nodes would disagree for good.
 
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::str::FromStr;
+use std::sync::{Mutex, PoisonError};
 
 use ed25519_dalek::{Signer as _, VerifyingKey};
 use zeroize::{Zeroize as _, Zeroizing};
 
 use crate::ids::{BadId, hex, unhex};
 use crate::time::serde_as_text;
+
+/// Keys that have passed validation. That costs as much as verifying a signature, and every charter
+/// version repeats all members' keys. The cache changes no result.
+static VALID_KEYS: Mutex<BTreeMap<[u8; 32], PublicKey>> = Mutex::new(BTreeMap::new());
+/// The cache is emptied when it has this many.
+const MAX_CACHED_KEYS: usize = 8_192;
 
 /// What a signature is for. The same key never signs the same bytes for two purposes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -141,6 +149,20 @@ impl PublicKey {
     /// When the bytes are no key, not its canonical form, or the key is weak.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, BadKey> {
         let bytes: &[u8; 32] = bytes.try_into().map_err(|_| BadKey::Length)?;
+        let lock = || VALID_KEYS.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(key) = lock().get(bytes) {
+            return Ok(*key);
+        }
+        let key = Self::validate(bytes)?;
+        let mut cache = lock();
+        if cache.len() >= MAX_CACHED_KEYS {
+            cache.clear();
+        }
+        cache.insert(*bytes, key);
+        Ok(key)
+    }
+
+    fn validate(bytes: &[u8; 32]) -> Result<Self, BadKey> {
         let key = VerifyingKey::from_bytes(bytes).map_err(|_| BadKey::NotCanonical)?;
         let point = key.to_edwards();
         if point.compress().as_bytes() != bytes {

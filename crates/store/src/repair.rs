@@ -86,7 +86,10 @@ pub fn stored_charters(path: &Path) -> Result<Vec<SignedCharter>, StoreError> {
     if !path.join(CURRENT).exists() {
         return Ok(Vec::new());
     }
-    let db = open_read_only(path)?;
+    // Without the other columns, neither their files nor their logged rows are loaded.
+    let columns = [Column::Charters.name()];
+    let db = DB::open_cf_for_read_only(&crate::database_options(), path, columns, false)
+        .map_err(|source| StoreError::Open { path: path.to_owned(), source })?;
     let handle = db.cf_handle(Column::Charters.name()).ok_or_else(|| lacks_column(path))?;
     db.iterator_cf(handle, IteratorMode::Start)
         .map(|row| {

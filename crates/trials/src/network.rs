@@ -58,7 +58,9 @@ pub struct Network {
     /// In the order of members. The index of a host is its seat.
     hosts: Vec<Host>,
     under_way: Queue<Arrival>,
-    /// How often a node publishes which heads it has seen; only when asked to, where it is `None`.
+    /// Whether nodes publish which heads they have seen without being asked to.
+    acknowledges: bool,
+    /// How often they do so, unless they use a node's default.
     seen_every: Option<Span>,
     tickets: u64,
     answers: BTreeMap<u64, Result<Published, PublishRefused>>,
@@ -89,6 +91,7 @@ impl Network {
             now,
             hosts,
             under_way: Queue::new(),
+            acknowledges: false,
             seen_every: None,
             tickets: 0,
             answers: BTreeMap::new(),
@@ -277,8 +280,8 @@ impl Network {
         if self.hosts[seat].tick_at != self.now_ms() {
             return;
         }
-        if let Some(every) = self.seen_every.filter(|_| self.hosts[seat].power == Power::On) {
-            let seen = self.hosts[seat].seen_due(now, every);
+        if self.acknowledges && self.hosts[seat].power == Power::On {
+            let seen = self.hosts[seat].seen_due(now, self.seen_every);
             if !seen.is_empty() {
                 let statements = self.salted(seen);
                 // Nobody waits for the answer.

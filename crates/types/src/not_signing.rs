@@ -72,8 +72,8 @@ pub enum NotSigning {
     },
     /// Too few groups have reported the head of this node's feed since startup.
     #[error(
-        "after its start this node asks the others for the head of its own feed: {}, not yet: {}",
-        progress(*.answered, *.needed), abridged(.groups)
+        "after its start this node asks the others for the head of its own feed: {}, not yet: {}{}",
+        progress(*.answered, *.needed), abridged(.groups), otherwise(*.fallback)
     )]
     AwaitingPeers {
         /// The number of groups that have answered.
@@ -82,14 +82,21 @@ pub enum NotSigning {
         needed: usize,
         /// The groups that have not answered.
         groups: Vec<String>,
+        /// When it signs without a quorum.
+        fallback: Option<Fallback>,
     },
     /// The record that this node signed last is unknown, and these members may hold it.
     #[error(
-        "last-signed was missing and this feed has signed before, so every active member must \
-         report its last record: waiting for {}",
-        abridged(.0)
+        "last-signed was missing and this feed has signed before, so this node asks every active \
+         member for its last record: waiting for {}{}",
+        abridged(.members), otherwise(*.fallback)
     )]
-    AwaitingAllMembers(Vec<MemberId>),
+    AwaitingAllMembers {
+        /// The members that have not answered.
+        members: Vec<MemberId>,
+        /// When it signs without them.
+        fallback: Option<Fallback>,
+    },
     /// The clock is unreliable.
     #[error(transparent)]
     Clock(ClockProblem),
@@ -104,6 +111,27 @@ pub enum NotSigning {
         /// The record's time.
         until: Time,
     },
+}
+
+/// When a node stops waiting for absent members after its start.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Fallback {
+    /// The number of further groups whose members must all answer first.
+    pub more_groups: usize,
+    /// The remaining wait from then on.
+    pub wait_seconds: u64,
+}
+
+fn otherwise(fallback: Option<Fallback>) -> String {
+    let Some(Fallback { more_groups, wait_seconds }) = fallback else { return String::new() };
+    let groups = match more_groups {
+        0 => return format!("; otherwise it signs in {wait_seconds} s"),
+        1 => "group",
+        _ => "groups",
+    };
+    format!(
+        "; otherwise it signs {wait_seconds} s after all members of {more_groups} more {groups} have answered"
+    )
 }
 
 fn known_from(peer: Option<MemberId>) -> String {

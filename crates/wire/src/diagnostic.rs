@@ -7,7 +7,7 @@ use interlock_record::{IdentifierError, NumberFault};
 use interlock_types::claims::{MissingHead, SignedHead};
 use interlock_types::clock::ClockProblem;
 use interlock_types::drafts::ReviewCaveat;
-use interlock_types::not_signing::NotSigning;
+use interlock_types::not_signing::{Fallback, NotSigning};
 use interlock_types::proof::Difference;
 
 use crate::v1::{Diagnostic, DiagnosticCode as Code};
@@ -85,6 +85,12 @@ impl Diagnose for NotSigning {
         let record = |code: Code, head: &SignedHead| {
             code.with("sequence", head.sequence).with("record", head.id)
         };
+        let waiting = |code: Code, fallback: Option<Fallback>| match fallback {
+            Some(it) => {
+                code.with("more_groups", it.more_groups).with("wait_seconds", it.wait_seconds)
+            }
+            None => Diagnostic::from(code),
+        };
         match self {
             Self::FeedRetired { feed, charter_version } => {
                 Code::FeedRetired.with("feed", feed).with("charter_version", charter_version)
@@ -106,14 +112,16 @@ impl Diagnose for NotSigning {
                 .with("sequence", sequence)
                 .with("stored", stored)
                 .with("until", until),
-            Self::AwaitingAllMembers(members) => {
+            Self::AwaitingAllMembers { members, fallback } => {
                 let members: Vec<String> = members.iter().map(ToString::to_string).collect();
-                Code::AwaitingAllMembers.with("members", members.join(","))
+                waiting(Code::AwaitingAllMembers, *fallback).with("members", members.join(","))
             }
-            Self::AwaitingPeers { answered, needed, groups } => Code::AwaitingPeers
-                .with("answered", answered)
-                .with("needed", needed)
-                .with("groups", groups.join(",")),
+            Self::AwaitingPeers { answered, needed, groups, fallback } => {
+                waiting(Code::AwaitingPeers, *fallback)
+                    .with("answered", answered)
+                    .with("needed", needed)
+                    .with("groups", groups.join(","))
+            }
             Self::Clock(problem) => problem.diagnostic(),
             Self::LastRecordInFuture { now, until } => {
                 Code::LastRecordInFuture.with("now", now).with("until", until)

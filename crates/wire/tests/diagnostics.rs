@@ -3,7 +3,7 @@
 use interlock_record::{FeedId, FeedNumber, IdType, IdentifierError, RecordId, Time};
 use interlock_types::claims::{MissingHead, SignedHead};
 use interlock_types::clock::ClockProblem;
-use interlock_types::not_signing::NotSigning;
+use interlock_types::not_signing::{Fallback, NotSigning};
 use interlock_types::proof::Difference;
 use interlock_wire::v1::DiagnosticCode;
 use interlock_wire::{Diagnose, Violations, first_violation};
@@ -16,6 +16,7 @@ fn arguments_are_as_documented() {
     let feed = FeedId { member: peer, number: FeedNumber(1) };
     let head = SignedHead { sequence: 3, id: RecordId([7; 32]) };
     let (until, id_type) = (Time::MAX, IdType::Passport);
+    let fallback = Some(Fallback { more_groups: 1, wait_seconds: 10 });
     let problems: &[&dyn Diagnose] = &[
         &NotSigning::FeedRetired { feed, charter_version: 2 },
         &NotSigning::FeedForked { feed, sequence: 3 },
@@ -23,8 +24,13 @@ fn arguments_are_as_documented() {
         &NotSigning::OwnRecordReplaced(head),
         &NotSigning::OwnRecordsMissing(MissingHead { head, shown_by: Some(peer), ledger_ends: 1 }),
         &NotSigning::OwnRecordsClaimed { peer, sequence: 3, stored: 1, until },
-        &NotSigning::AwaitingAllMembers(vec![peer]),
-        &NotSigning::AwaitingPeers { answered: 0, needed: 1, groups: vec!["bolt".to_owned()] },
+        &NotSigning::AwaitingAllMembers { members: vec![peer], fallback },
+        &NotSigning::AwaitingPeers {
+            answered: 0,
+            needed: 1,
+            groups: vec!["bolt".to_owned()],
+            fallback,
+        },
         &NotSigning::Clock(ClockProblem::Apart(-1)),
         &NotSigning::LastRecordInFuture { now: Time::MIN, until },
         &IdentifierError::Length { id_type, length: 1 },

@@ -26,9 +26,10 @@ const MEMBERS = [
  * @param {string} [options.quota] Such as "5/1h".
  * @param {string} [options.config] TOML for node.toml: top-level keys first, then any tables but `[api]`.
  * @param {boolean} [options.governed] Whether members get keys, in `../governance/ID` beside their directories.
+ * @param {number} [options.running] Starts only the first members, which then sign without waiting for the others.
  * @returns {Promise<Member[]>}
  */
-export async function startConsortium({ members = MEMBERS, policy = "automatic", quota, config = "", governed } = {}) {
+export async function startConsortium({ members = MEMBERS, policy = "automatic", quota, config = "", governed, running } = {}) {
   const directory = temporaryDirectory();
   const path = (name) => join(directory, name);
   writeFileSync(path("policy.toml"), policy.includes("\n") ? policy : await interlock(["policy", "show", policy]));
@@ -40,9 +41,9 @@ export async function startConsortium({ members = MEMBERS, policy = "automatic",
     return `--member=${member.id}=${reserveAddress()},${terms.join(",")}`;
   };
   await found(directory, ["--name", "north", "--policy", path("policy.toml"), ...members.map(describe)]);
-  const started = members.map((member) => new Member(path(member.id), { config, ...member }));
+  const started = members.slice(0, running).map((member) => new Member(path(member.id), { config, ...member }));
   after(() => Promise.all(started.map((member) => member.close())));
-  await Promise.all(started.map((member) => member.start()));
+  await Promise.all(started.map((member) => member.start(running ? ["--force-sign", "a test"] : [])));
   await Promise.all(started.map((member) => member.ready()));
   return started;
 }
@@ -69,8 +70,8 @@ class Member {
   }
 
   /** Starts the node, also after `stop`. */
-  async start() {
-    this.node = new Server(["node", "run", "--config", join(this.directory, "node.toml")]);
+  async start(options = []) {
+    this.node = new Server(["node", "run", "--config", join(this.directory, "node.toml"), ...options]);
     await this.node.waitFor(`${this.id} listens`, () => this.node.log.includes(": ready member="));
     this.#backendToken ??= await this.createToken("backend", ALL_ROLES, ["--backend"]);
   }

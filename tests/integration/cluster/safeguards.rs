@@ -12,6 +12,7 @@ use crate::eventually;
 use crate::governed::{said, word};
 use crate::node::Node;
 use crate::process::reserve_address;
+use crate::reinstalling::{roll_back, take_snapshot};
 use crate::released::releases::RELEASE_2D1D4D7F;
 use crate::succession::decides;
 
@@ -39,6 +40,48 @@ async fn a_leader_asks_the_other_members_again_only_if_the_database_may_have_los
     cluster.nodes[next].reports("that it no longer leads", |it| !it.is_leader).await;
     cluster.postgres.restart().expect("it starts");
     awaits_bolt(&cluster.nodes[next]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test full`"]
+async fn a_rolled_back_cluster_waits_for_half_of_the_others_and_does_not_fork() {
+    let mut consortium = Consortium::found(&["acme", "bolt", "cato", "dune", "echo"]);
+    let mut cluster = Cluster::start(&mut consortium).await;
+    let [bolt, cato, dune, echo] = &mut consortium.nodes[..] else { unreachable!("four others") };
+    cluster.nodes[0].raise(flag(tag(1), Severity::High)).await;
+    for node in cluster.nodes.iter_mut().rev() {
+        node.terminate().await;
+        take_snapshot(node);
+    }
+    let dump = cluster.dump();
+    bolt.kill();
+    cluster.nodes[0].start();
+    cluster.settled(&[0]).await;
+    cluster.nodes[0].raise(flag(tag(2), Severity::High)).await;
+    for holder in [&mut *cato, dune, echo] {
+        decides(holder, 2, Measure::Review).await;
+        holder.kill();
+    }
+
+    cluster.nodes[0].kill();
+    cluster.nodes.iter().for_each(roll_back);
+    cluster.postgres.restore(DATABASE, &dump).expect("the dump is restored");
+    cluster.postgres.stop();
+    cluster.postgres.restart().expect("it starts");
+    bolt.start();
+    cluster.nodes.iter_mut().for_each(Node::start);
+    let node = &cluster.nodes[0];
+    node.answers().await;
+    eventually("bolt, which lacks the record, is not enough", async || {
+        let why = node.status().await.not_signing;
+        why.contains("10 s after all members of 1 more group").then_some(()).ok_or(why)
+    })
+    .await;
+    cato.start();
+    node.signs().await;
+    node.raise(flag(tag(3), Severity::High)).await;
+    decides(cato, 3, Measure::Review).await;
+    assert_eq!(cato.status().await.equivocations, 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]

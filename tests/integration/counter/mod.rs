@@ -1,5 +1,6 @@
 //! Real nodes with a counter. Each test of the suite runs on both stores.
 
+mod charters;
 mod checks;
 mod doctor;
 mod documents;

@@ -147,6 +147,8 @@ fn trials_go_on_where_they_were_stopped() {
     assert_eq!((four.lines().count(), &report["seeds"]), (5, &4.into()));
     let other = run(&["sim", "chaos", "--members", "6", "--out", &out]);
     assert_eq!(other.code, Some(3), "{other:?}");
+    assert_eq!(chaos("4", &["--absent", "1"]).code, Some(3), "another shape");
+    assert_eq!(run(&["sim", "chaos", "--absent", "20"]).code, Some(3), "nobody would be online");
     // One alone tells its faults.
     let one = run(&[&["sim", "chaos", "--seed", "3"], &small[..]].concat());
     let digest = four.lines().nth(3).and_then(|row| row.split(',').nth(2)).expect("a digest");

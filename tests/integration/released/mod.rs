@@ -14,6 +14,7 @@ mod drawdowns;
 mod erasures;
 mod extending;
 mod fixture;
+mod large_proofs;
 mod loan_history;
 mod mailbox;
 mod mixed_consortium;

@@ -4,6 +4,7 @@ mod changes;
 pub(crate) mod company;
 mod competing;
 mod files;
+mod slow;
 mod warnings;
 
 const MEMBERS: [&str; 3] = ["acme", "bolt", "cato"];

@@ -24,8 +24,11 @@ async fn a_published_draft_whose_time_has_passed_needs_the_late_option() {
     );
     acme.warns(&format!("charter review {hash} --out v2.json"), "need --late");
     acme.attempt(&acme.signing("v2.json")).fails_with("say --late");
-    acme.run(&format!("{} --late", acme.signing("v2.json")));
-    acme.run("charter vote v2.json.sig");
+    acme.prints(&format!("charter review {hash} --out v2.json"), "--out acme.v2.sig --late");
+    acme.prints("charter propose --effective-from +0s --out other.toml", "--out ID.v2.sig --late");
+    acme.prints("charter review other.toml", "--out ID.sig --late");
+    acme.prints(&format!("{} --late", acme.signing("v2.json")), "OTHER.sig --late");
+    acme.prints("charter vote v2.json.sig", &format!("apply {hash} --late"));
     acme.attempt(&format!("charter apply {hash}")).fails_with("say --late");
     acme.run(&format!("charter apply {hash} --late"));
 }

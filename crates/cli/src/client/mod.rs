@@ -70,6 +70,12 @@ impl NodeArgs {
         self.address.is_some()
     }
 
+    /// The `--node` option for a suggested command, with a leading space; empty if it was not given.
+    pub(crate) fn option(&self) -> String {
+        let Some(address) = &self.address else { return String::new() };
+        format!(" --node {}", crate::output::quoted(address.to_string().as_ref()))
+    }
+
     /// Reaches the node.
     ///
     /// # Errors

@@ -2,9 +2,11 @@
 
 use std::fmt;
 
-use interlock_client::view::{FreshnessView, UnreadableCharterView};
+use interlock_client::view::{FreshnessView, UnreadableCharterView, member_list};
+use interlock_i18n::Language;
 
 use super::{Render, time_or_dash};
+use crate::screen;
 use crate::times::LocalTime;
 
 impl Render for UnreadableCharterView {
@@ -24,6 +26,11 @@ impl Render for FreshnessView {
             write!(f, ", perhaps behind: degraded ({})", reasons.join(", "))?;
         } else if self.members_unheard.is_empty() {
             write!(f, ", in contact with every member")?;
+        } else if screen::is_for_people()
+            && let Some(members) = member_list(&self.members_unheard)
+        {
+            let members = members.text(Language::English);
+            write!(f, ", perhaps behind: no recent contact with {members}")?;
         } else {
             write!(
                 f,

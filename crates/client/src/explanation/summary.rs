@@ -9,6 +9,7 @@ use super::{Writer, duration, name, partial_counts};
 use crate::diagnostic;
 use crate::view::{
     ActivityView, AppliedBecause, DecisionView, EndingView, ExplanationView, Hint, Term,
+    member_list,
 };
 
 /// The headline names the explained instant if it is further than this from the present.
@@ -143,10 +144,7 @@ impl Writer<'_> {
             }
             Hint::Held { flags } => msg!(explain_note_held, count = *flags),
             Hint::Degraded(verdict) => verdict.warning()?,
-            Hint::Unheard { members } => {
-                let members = members.iter().map(Message::verbatim);
-                msg!(explain_note_stale, members = Message::list(members, msg!(separator_items))?)
-            }
+            Hint::Unheard { members } => msg!(explain_note_stale, members = member_list(members)?),
             Hint::UnreadableCharter(charter) => {
                 msg!(explain_note_upgrade, version = charter.version)
             }

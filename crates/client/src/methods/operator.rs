@@ -1,6 +1,7 @@
 //! The state of the node and of the consortium.
 
 use std::collections::BTreeMap;
+use std::sync::PoisonError;
 
 use interlock_record::{Country, FeedId};
 use interlock_rules::charter::{Charter, Charters, SignedCharter};
@@ -91,7 +92,8 @@ impl Client {
         Ok(None)
     }
 
-    /// The node's charter versions, each verified against the one before it.
+    /// The node's charter versions, each verified against the one before it. This client and its clones
+    /// verify each version only once.
     ///
     /// # Errors
     /// When the node refuses or is unavailable, or a version does not verify.
@@ -103,9 +105,13 @@ impl Client {
         };
         let first = Charter::parse(&name, &first.document)
             .map_err(|error| Error::InvalidResponse(error.to_string()))?;
-        Charters::first(first)
+        let cache = || self.verified.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = Charters::cached_or_first(cache().as_ref(), first, later);
+        let charters = known
             .with_all(&name, later)
-            .map_err(|error| Error::InvalidResponse(format!("{name}: {error}")))
+            .map_err(|error| Error::InvalidResponse(format!("{name}: {error}")))?;
+        *cache() = Some(charters.clone());
+        Ok(charters)
     }
 
     /// The newest charter rules that each member's program knows.

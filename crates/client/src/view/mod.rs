@@ -1,6 +1,7 @@
 //! Typed views of the API's responses. `interlock -o json` serialises these, so their JSON is stable.
 //! Ids, tags and digests are lower-case hexadecimal; times are in UTC.
 
+mod absence;
 mod account;
 mod activity;
 mod approval;
@@ -39,6 +40,7 @@ pub use interlock_wire::ErrorReason;
 use prost_types::Timestamp;
 
 pub use crate::term::Term;
+pub use absence::{AbsenceView, MAX_NAMED_MEMBERS, member_list};
 pub use account::{Account, ExplanationDetails, ExplanationView};
 pub use activity::{ActivityView, SeenView};
 pub use approval::{ApprovalPage, ApprovalView, PendingChangeView, PendingItemView};

@@ -345,11 +345,15 @@ impl Call {
 /// If the file or one of its versions is invalid.
 pub fn offer(offered: &str, rows: &mut Transaction) -> anyhow::Result<()> {
     const NAME: &str = "the offered charter";
+    let (_, offered) = file::read(NAME, offered)?;
+    if offered.iter().all(|it| rows.consortium.charters.knows(&it.document)) {
+        return Ok(());
+    }
     let (first, mut later) =
         file::read(NAME, rows.commit.charters.as_ref().unwrap_or(&rows.consortium.file))?;
-    let (known, mut charters) =
-        (later.len(), rows.consortium.charters.clone().with_all(NAME, &later)?);
-    for signed in file::read(NAME, offered)?.1 {
+    let known = later.len();
+    let mut charters = rows.consortium.charters.clone().with_stored(NAME, &later)?;
+    for signed in offered {
         if let Some(extended) = charters.with(NAME, &signed)? {
             charters = extended;
             later.push(signed);

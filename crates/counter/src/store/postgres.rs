@@ -1,6 +1,7 @@
 //! A store in PostgreSQL. A read and a commit each take one statement.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use interlock_cluster::{DatabaseChecks, Error, Parameters, Session, durable};
 use interlock_counter_core::store::{
@@ -126,6 +127,14 @@ impl Postgres {
         Self { session: Arc::new(self.session.another()), stamps: self.stamps.clone() }
     }
 
+    /// The charter's history is written as one value, which gets an extra second for each MiB.
+    fn session_to_write(&self, charters: &str) -> Arc<Session> {
+        match charters.len() as u64 >> 20 {
+            0 => self.session.clone(),
+            mib => Arc::new(self.session.with_extra_time(Duration::from_secs(mib))),
+        }
+    }
+
     /// One transaction does all of it, so that no instance answers before it sees the recovery.
     pub(super) async fn initialise(&self, settings: &Settings) -> Result<(), StoreError> {
         let Settings { revision, created_at, identity, charters, recovery } = settings;
@@ -144,7 +153,7 @@ impl Postgres {
             ON CONFLICT (key) DO UPDATE SET value = excluded.value;
             {history}"
         );
-        Ok(self.session.script(&script).await?)
+        Ok(self.session_to_write(&settings.charters).script(&script).await?)
     }
 
     pub(super) async fn add_history(&self) -> Result<(), StoreError> {
@@ -270,7 +279,8 @@ impl Postgres {
         ];
         let (statement, count) =
             if changes.is_some() { (COMMIT_WITH_HISTORY, parameters.len()) } else { (COMMIT, 17) };
-        let rows = self.session.query(statement, &parameters[..count]).await?;
+        let session = self.session_to_write(charters.as_deref().unwrap_or_default());
+        let rows = session.query(statement, &parameters[..count]).await?;
         let numbers: Option<Vec<i64>> = rows.first().and_then(|row| row.get(0));
         Ok(numbers.map(|numbers| {
             let marks = numbers.into_iter().map(|it| mark(it.cast_unsigned(), *token, *at));

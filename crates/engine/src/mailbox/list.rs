@@ -68,6 +68,12 @@ impl Mailbox {
         open
     }
 
+    /// This node's drafts that another version has overtaken.
+    pub fn overtaken_drafts(&self, charters: &Charters, now: Time) -> Vec<&Charter> {
+        let overtaken = self.drafts.iter().filter(|it| it.is_overtaken(charters, now));
+        overtaken.map(|it| it.charter.as_ref()).collect()
+    }
+
     /// The members that offer a draft that this program cannot parse.
     pub fn members_with_unreadable_drafts(&self, charters: &Charters) -> Vec<MemberId> {
         let nodes = self.offers.iter().filter(|(node, offer)| {

@@ -25,6 +25,7 @@ pub const DRAFT_EXPIRY: Span = Span::from_days(14);
 /// A node's drafts and votes, and what other nodes have offered it.
 #[derive(Debug, Clone, Default)]
 pub struct Mailbox {
+    /// An overtaken draft stays until it expires or is withdrawn, or another one is published.
     pub(crate) drafts: Vec<OwnDraft>,
     /// Oldest first. A vote outlives a withdrawn or expired draft, as the signature does.
     pub(crate) votes: Vec<Vote>,
@@ -141,7 +142,7 @@ impl Mailbox {
         self.unreadable != unreadable || self.drafts.iter().any(|it| expires_at(&it.charter) <= now)
     }
 
-    /// Drops the drafts that are no longer open, and overtaken votes. Returns whether there were any.
+    /// Drops the drafts that are no longer listed, and overtaken votes. Returns whether there were any.
     pub(crate) fn drop_closed(
         &mut self,
         charters: &Charters,
@@ -150,7 +151,10 @@ impl Mailbox {
     ) -> bool {
         let before = self.drafts.len() + self.votes.len();
         self.unreadable = unreadable;
-        self.drafts.retain(|it| check_open(&it.charter, charters, unreadable, now).is_ok());
+        self.drafts.retain(|it| {
+            it.is_overtaken(charters, now)
+                || check_open(&it.charter, charters, unreadable, now).is_ok()
+        });
         self.votes.retain(|it| it.previous == charters.newest().id());
         self.drafts.len() + self.votes.len() < before
     }
@@ -208,6 +212,17 @@ impl Mailbox {
 }
 
 impl OwnDraft {
+    fn follows_newest(&self, charters: &Charters) -> bool {
+        self.charter.previous == Some(charters.newest().id())
+    }
+
+    /// Whether it would still be open, had no other version been adopted.
+    fn is_overtaken(&self, charters: &Charters, now: Time) -> bool {
+        !self.follows_newest(charters)
+            && now < expires_at(&self.charter)
+            && charters.known().all(|it| it.id() != self.charter.id())
+    }
+
     /// The draft as other members see it.
     fn offered(&self) -> OfferedDraft {
         let signers: BTreeSet<_> = self.signatures.iter().map(CharterSignature::signer).collect();

@@ -11,8 +11,9 @@ use crate::charter::Charters;
 impl Mailbox {
     /// The offer for the node of a feed.
     pub fn offer_for(&self, node: FeedId, charters: &Charters) -> DraftOffer {
+        let open = self.drafts.iter().filter(|it| it.follows_newest(charters));
         DraftOffer {
-            drafts: self.drafts.iter().map(OwnDraft::offered).collect(),
+            drafts: open.map(OwnDraft::offered).collect(),
             has_unreadable_draft: false,
             votes: if may_govern(node, charters) {
                 self.votes_for(node.member)

@@ -166,6 +166,11 @@ pub(super) fn export_within(
         check_against_stored(ledger, subject, &bundle)?;
     }
     let bytes = file::seal(&bundle);
+    if bytes.len() > room.bundle_bytes && room.seen_bytes > 0 {
+        // The charters leave too little room to show finality, but the decision can still be proven.
+        let smaller = OptionalContent { seen_bytes: 0, ..*room };
+        return export_within(&smaller, ledger, charters, subject, wanted);
+    }
     verify(&bytes, Some(charters.consortium()))?;
     Ok(bytes)
 }

@@ -8,9 +8,9 @@ use interlock_record::{FeedId, FeedNumber, MemberId, RecordId, Statement, Verifi
 use super::OptionalContent;
 use super::moment::Snapshot;
 use crate::finality::{last_counted, needed, witnesses};
-use crate::ledger::rows::SeenRow;
-use crate::ledger::{Ledger, LedgerError, row, seen_key};
-use crate::replica::{ForkPoints, on_line, record_at};
+use crate::ledger::rows::{IndexRow, SeenRow};
+use crate::ledger::{Ledger, LedgerError, index_key, row, seen_key};
+use crate::replica::{ForkPoints, SEEN_EVERY, default_seen_every, on_line, record_at};
 
 /// The bytes that one `Seen` statement needs besides itself: signature, the header that it names,
 /// paths.
@@ -173,8 +173,10 @@ fn candidates(
             }
         }
         if came_later {
-            places.extend(recent_records(room, snapshot, member));
+            places.extend(recent_records(room, ledger, snapshot, member)?);
         }
+        // Of a member's statements that count for the same feeds, only the first is needed.
+        let mut covered: BTreeSet<Vec<FeedId>> = BTreeSet::new();
         for (source, sequence) in places {
             if !is_seen_counted(snapshot, source, sequence) {
                 continue;
@@ -183,6 +185,10 @@ fn candidates(
             let record = row.verified()?;
             let group = &state.group;
             for (index, names, bytes) in seen_in(ledger, snapshot, &record, concerned, group)? {
+                let counted = names.iter().filter(|(feed, head)| *head >= concerned[feed].1);
+                if !covered.insert(counted.map(|(feed, _)| *feed).collect()) {
+                    continue;
+                }
                 let group = group.clone();
                 found.push(SelectedSeen { source, sequence, index, names, group, bytes });
             }
@@ -192,17 +198,30 @@ fn candidates(
 }
 
 /// The last records of a member's feeds at that moment, where its latest `Seen` statements of that
-/// time are.
+/// time are. In a large consortium, the search of a busy feed goes back two intervals.
 fn recent_records(
     room: &OptionalContent,
+    ledger: &dyn Ledger,
     snapshot: &Snapshot,
     member: MemberId,
-) -> impl Iterator<Item = (FeedId, u64)> {
-    let most = room.seen_lookback;
-    let feeds = snapshot.heads.iter().filter(move |(feed, _)| feed.member == member);
-    feeds.flat_map(move |(feed, (head, _))| {
-        (head.saturating_sub(most) + 1..=*head).map(|sequence| (*feed, sequence))
-    })
+) -> Result<Vec<(FeedId, u64)>, LedgerError> {
+    let every = default_seen_every(snapshot.charters.newest().active().count());
+    let minutes = (every.micros() / SEEN_EVERY.micros()).unsigned_abs();
+    let earliest_micros = snapshot.moment.at - 2 * every.micros();
+    let mut records = Vec::new();
+    for (&feed, &(head, _)) in snapshot.heads.iter().filter(|(feed, _)| feed.member == member) {
+        for depth in 0..head.min(room.seen_lookback * minutes) {
+            let sequence = head - depth;
+            if depth >= room.seen_lookback {
+                let index = row::<IndexRow>(ledger, &index_key(feed, sequence))?;
+                if index.and_then(|index| index.time).is_none_or(|time| time < earliest_micros) {
+                    break;
+                }
+            }
+            records.push((feed, sequence));
+        }
+    }
+    Ok(records)
 }
 
 /// Whether the `Seen` statements of a record count towards finality.

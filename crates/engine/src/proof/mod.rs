@@ -38,12 +38,12 @@ pub const MAX_RUN: u64 = 32;
 /// The most bytes that such headers may take in one bundle.
 pub const MAX_RUN_BYTES: usize = 12 * 1024;
 /// The most bytes of `Seen` statements in one bundle, not counting those that resolve a fork.
-pub const MAX_SEEN_BYTES: usize = 16 * 1024;
+pub const MAX_SEEN_BYTES: usize = MAX_BUNDLE_BYTES / 4;
 /// The longest feed in which a record's position is proven: the tree over all its ids must be
 /// computed again.
 pub const MAX_PROVEN_FEED: u64 = 1 << 20;
 /// How many records of a feed, from its head at an earlier journal entry down, are searched for
-/// `Seen` statements of that time.
+/// `Seen` statements of that time, for each minute of the default interval between them.
 pub const MAX_SEEN_LOOKBACK: u64 = 256;
 
 /// Limits for the optional content of a bundle.
@@ -54,6 +54,7 @@ struct OptionalContent {
     seen_bytes: usize,
     seen_lookback: u64,
     proven_feed: u64,
+    bundle_bytes: usize,
 }
 
 impl OptionalContent {
@@ -64,5 +65,6 @@ impl OptionalContent {
         seen_bytes: MAX_SEEN_BYTES,
         seen_lookback: MAX_SEEN_LOOKBACK,
         proven_feed: MAX_PROVEN_FEED,
+        bundle_bytes: MAX_BUNDLE_BYTES,
     };
 }

@@ -17,7 +17,8 @@ use crate::ledger::{
     Column, Ledger, LedgerError, MetaKey, charter_key, feed_of_key, index_key, number_key, row,
 };
 use crate::replica::{
-    ForkPoints, JournalEntry, JournalEvent, frontier_digest, journal_floor, journal_row,
+    ForkPoints, JournalEntry, JournalEvent, corrupt_charter, frontier_digest, journal_floor,
+    journal_row,
 };
 
 /// How many journal entries are read at once.
@@ -83,7 +84,7 @@ fn at_entry(
         return Err(ExportError::NotNoted { entry });
     }
     let past = journaled_state(ledger, charters, entry)?;
-    let charters = chain_up_to(ledger, charters, past.charter.unwrap_or(1))?;
+    let charters = chain_up_to(charters, past.charter.unwrap_or(1))?;
     let moment = proto::Moment {
         entry,
         at: recorded_at.micros(),
@@ -233,24 +234,14 @@ fn journaled_state(
 }
 
 /// The chain of charters when `version` was the newest.
-fn chain_up_to(
-    ledger: &dyn Ledger,
-    charters: &Charters,
-    version: u32,
-) -> Result<Charters, LedgerError> {
+fn chain_up_to(charters: &Charters, version: u32) -> Result<Charters, LedgerError> {
     let first = Charter::clone(&charters.chain()[0]);
-    let mut chain = Charters::first(first);
-    for signed in signed(ledger, charters)?.into_iter().skip(1) {
-        if chain.newest().version >= version {
-            break;
-        }
-        let next = chain.with("charter", &signed).map_err(|error| LedgerError::Corrupt {
-            column: Column::Charters.name(),
-            what: error.to_string(),
-        })?;
-        chain = next.unwrap_or(chain);
-    }
-    Ok(chain)
+    let later: Vec<_> = charters.chain()[1..]
+        .iter()
+        .take_while(|it| it.version <= version)
+        .map(|it| SignedCharter { document: it.text.clone(), signatures: Vec::new() })
+        .collect();
+    Charters::first(first).with_stored("charter", &later).map_err(|it| corrupt_charter(&it))
 }
 
 /// The chain's documents and signatures; the first version has no signatures.

@@ -17,7 +17,7 @@ use crate::ledger::{
     Column, Ledger, LedgerError, MemoryLedger, RowChange, decision_of, evidence_of, feed_of_key,
     number_key, number_of_key,
 };
-use crate::replica::{Input, Replica, signed_charters};
+use crate::replica::{Input, Replica, corrupt_charter, signed_charters};
 
 /// How many records one step accepts.
 const MAX_RECORDS_A_STEP: usize = 64;
@@ -135,7 +135,9 @@ impl Recomputation<'_> {
         // As if from a peer, because an operator's conflicting versions are refused.
         let from = *self.replica.charters().member_ids().first().expect("a charter has members");
         for charter in charters {
-            self.step(vec![Input::Charters { from, charters: vec![charter] }])?;
+            self.step(vec![Input::Charters { from, charters: vec![charter.clone()] }])?;
+            // The step skips a version that does not verify. This finds out why, and is free otherwise.
+            self.replica.charters().with("charter", &charter).map_err(|it| corrupt_charter(&it))?;
         }
         let consortium = self.replica.charters().consortium();
         for (_, value) in self.ledger.all(Column::Forks)? {

@@ -37,9 +37,10 @@ pub use publish::import_claims::UndoScope;
 pub use publish::preview::{RecallPreview, preview_recall, recall_statements};
 pub use publish::{
     ActivityChange, ActivityState, DisputeRole, MAX_SIMULATED_FLAGS, OwnActivity,
-    SigningPrecondition, StoredActivity, activities_of_case, case_number, may_have_number,
-    notice_ref, numbered_activities, own_case_number,
+    SigningPrecondition, StoredActivity, activities_of_case, case_number, is_restart_blocked,
+    may_have_number, notice_ref, numbered_activities, own_case_number,
 };
+pub(crate) use replication::accept::corrupt_charter;
 pub use replication::accept::{CharterReader, MAX_BRANCH_RECORDS, latest_held, signed_charters};
 pub use replication::content::{ContentProgress, PeerProgress};
 pub use replication::erasure::{
@@ -47,7 +48,8 @@ pub use replication::erasure::{
     flags_revived_by, has_unqueued_destruction,
 };
 pub use replication::forks::{
-    BranchReader, MAX_FORKS_PER_FEED, MAX_HEADS_NAMED, SEEN_EVERY, final_heights,
+    BranchReader, MAX_FORKS_PER_FEED, MAX_HEADS_NAMED, SEEN_EVERY, default_seen_every,
+    final_heights,
 };
 pub(crate) use replication::forks::{ForkPoint, ForkPoints};
 pub use replication::gossip::{
@@ -59,7 +61,7 @@ pub use review::{
     AnnouncedComparison, AnnouncedMeasure, AnnouncedMoves, CharterReview, ComparedTag,
     CustomerEffect, PolicyToday, ReviewBudget, ReviewCaveat, ReviewError, ReviewedNode, VoidedFeed,
 };
-pub use start::{OpenError, ReplicaConfig};
+pub use start::{OpenError, ReplicaConfig, with_stored_charters};
 pub use step::clock::{
     CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockSample, ClockState, ClockStatus, FrameTimes,
     JUMP_DOUBTED, LastFrame, LastFrames, MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST,
@@ -247,8 +249,10 @@ impl Replica {
     }
 
     /// Tells how much time has passed since the last step, by a clock that nobody can set. Without
-    /// that, a step after a long pause looks like one after the clock was set ahead.
-    pub const fn note_elapsed(&mut self, elapsed: Span) {
+    /// that, a step after a long pause looks like one after the clock was set ahead, and the wait for
+    /// absent members after a start never ends.
+    pub fn note_elapsed(&mut self, elapsed: Span) {
+        self.publisher.gate.note_elapsed(elapsed);
         self.feeds.clock.note_elapsed(elapsed);
     }
 

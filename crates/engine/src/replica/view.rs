@@ -77,6 +77,11 @@ impl Replica {
         self.feeds.waiting()
     }
 
+    /// The number of statements that an `Erase` names and whose content is not destroyed yet.
+    pub fn pending_erasures(&self) -> u64 {
+        self.feeds.erasures.pending_count() as u64
+    }
+
     /// The state of each peer.
     pub fn peers(&self) -> Vec<PeerView> {
         self.feeds.gossip.views(self.feeds.charters.newest(), &self.feeds.heads)
@@ -182,8 +187,8 @@ impl Replica {
     }
 
     /// Whether too few others have said yet what they know, since the start.
-    pub fn awaits_answers(&self) -> bool {
-        self.publisher.gate.missing_answers().is_some()
+    pub const fn awaits_answers(&self) -> bool {
+        self.publisher.gate.awaits_quorum()
     }
 
     /// The members whose answers the replica is waiting for before it signs.
@@ -237,11 +242,12 @@ impl Replica {
     }
 
     /// The `Seen` statements that are due; the caller adds salts and publishes them.
-    pub fn seen_due(&mut self, clock: Time, every: Span) -> Vec<Statement> {
+    /// Without `every`, the interval follows the [membership](super::default_seen_every).
+    pub fn seen_due(&mut self, clock: Time, every: impl Into<Option<Span>>) -> Vec<Statement> {
         let now = self.time(clock);
         let feeds = &mut self.feeds;
-        feeds.forks.start_seen_timer(now);
-        if !feeds.forks.is_seen_due(now, every) {
+        let due = feeds.forks.feeds_to_acknowledge(now, every.into(), feeds.charters.newest());
+        if due.is_empty() {
             return Vec::new();
         }
         // A trustee's feed may not make `Seen` statements.
@@ -249,7 +255,7 @@ impl Replica {
         if trustee || self.publisher.not_signing(feeds, now).is_some() {
             return Vec::new();
         }
-        feeds.forks.take_seen(&feeds.heads)
+        feeds.forks.take_seen(due, &feeds.heads)
     }
 
     /// When the earliest timer in `ledger` is due, in the replica's [time](Self::time).

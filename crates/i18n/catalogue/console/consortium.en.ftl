@@ -26,6 +26,8 @@ ui_cascade_map_more =
         [one] One more member is in the table below.
        *[other] { $count } more members are in the table below.
     }
+ui_cascade_all_members = All other members: { $connected } of { $total } connected
+ui_cascade_receipts = Receipts: { $count }
 ui_cascade_this_node = This node
 ui_cascade_borrower = Borrower { $label }
 ui_cascade_labels = Borrowers are numbered for this view only.
@@ -75,6 +77,7 @@ ui_members_period = Flags and disputes that this node has seen since { $date }
 ui_members_counting = The node is still counting, so these numbers are too low.
 ui_members_member = Member
 ui_members_own = Us
+ui_members_others = Other members
 ui_members_affiliates = Affiliated with { $members }
 ui_members_connection = Connection
 ui_members_lag = Lag

@@ -15,6 +15,7 @@ use anyhow::Context as _;
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::{JournalRow, LoanRow, LossRow, StoredRow};
 use interlock_engine::ledger::{CUSTOMER_CHANGES, Column, Draft, Ledger as _, MetaKey};
+use interlock_engine::replica::with_stored_charters;
 use interlock_files::{draft_of, replace};
 use interlock_record::{Time, hex};
 use interlock_store::{BackupError, ContentKeys, Store};
@@ -23,7 +24,6 @@ use interlock_wire::v1;
 use prost::Message as _;
 
 use super::history::{entry_time, journal_entries, latest_loans, stored_time, tails};
-use super::local_copy::with_stored;
 use super::step::{group, ungroup};
 use crate::runtime::startup::Node;
 use crate::services::audit_entry;
@@ -157,7 +157,7 @@ impl Discarded {
         };
         let journal_start = store.range_from(Column::Journal, &[], 1)?.pop().map(|(key, _)| key);
         let (charters, now) =
-            (with_stored(&Charters::first(node.first.clone()), store)?, node.clock.now());
+            (with_stored_charters(Charters::first(node.first.clone()), store)?, node.clock.now());
         let may_have_expired = |time: Time| {
             charters.scheduled().iter().any(|it| time.plus(it.limits.retention) <= now)
         };

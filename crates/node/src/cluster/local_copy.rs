@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use interlock_cluster::Position;
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::{Column, MetaKey, PURGES};
-use interlock_engine::replica::signed_charters;
+use interlock_engine::replica::with_stored_charters;
 
 use interlock_store::Store;
 use interlock_wire::sibling::{LeaderState, Step};
@@ -104,7 +104,8 @@ impl LocalCopy {
     /// Tells the API about the store and the leader's state.
     pub(super) fn publish(&mut self, state: LeaderState, source: Source) -> anyhow::Result<()> {
         if self.are_charters_stale {
-            let charters = with_stored(&self.charters.borrow(), &self.store)?;
+            let charters =
+                with_stored_charters(Charters::clone(&self.charters.borrow()), &self.store)?;
             self.charters.send_replace(Arc::new(charters));
         }
         // The leader's own tokens may already be newer than its store's.
@@ -165,13 +166,4 @@ impl LocalCopy {
         }
         Ok(())
     }
-}
-
-/// Adds the versions in a store to `charters`.
-pub(super) fn with_stored(charters: &Charters, store: &Store) -> anyhow::Result<Charters> {
-    let mut charters = charters.clone();
-    for signed in signed_charters(store, 0)? {
-        charters = charters.with("charter", &signed)?.unwrap_or(charters);
-    }
-    Ok(charters)
 }

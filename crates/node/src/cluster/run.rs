@@ -7,6 +7,7 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use interlock_cluster::{Database, Error, Keys, RENEW_EVERY};
 use interlock_engine::charter::Charters;
+use interlock_engine::replica::with_stored_charters;
 use interlock_wire::sibling::LeaderState;
 use sha2::{Digest as _, Sha256};
 use tokio::sync::watch;
@@ -16,7 +17,7 @@ use tokio::time::{Instant, sleep, timeout};
 use super::admin::is_blank;
 use super::discarded::{Backup, Discarded};
 use super::election::{BackOff, Candidate};
-use super::local_copy::{LocalCopy, SharedCopy, with_stored};
+use super::local_copy::{LocalCopy, SharedCopy};
 use super::membership::{Membership, require_unique_name};
 use super::siblings::{self, Siblings};
 use super::state::{self, ClockOffset};
@@ -214,7 +215,7 @@ fn open(
     let cluster =
         Cluster::new(node, keys, database, siblings, store.clone(), applied.position.step)?;
     cluster.view_mut().discarded = Discarded::find(node, &store)?;
-    let mut charters = with_stored(&Charters::first(node.first.clone()), &store)?;
+    let mut charters = with_stored_charters(Charters::first(node.first.clone()), &store)?;
     // Other versions in this node's charter file count once a leader has logged them.
     for signed in &node.later {
         if charters.feed(node.feed).is_none() {

@@ -105,22 +105,31 @@ impl Config {
         let text = interlock_files::read_to_string(&self.charter)
             .with_context(|| format!("cannot read the charter {name}"))?;
         let (first, later) = interlock_engine::charter::file::read(&name, &text)?;
-        let mut charters = Charters::first(first.clone());
-        for signed in &later {
-            charters = charters.with(&name, signed)?.unwrap_or(charters);
-        }
+        let (stored, new) = later.split_at(self.count_stored(&later));
+        let mut charters =
+            Charters::first(first.clone()).with_stored(&name, stored)?.with_all(&name, new)?;
         // After a key rotation, only the store may have the version that adds the feed.
         let feed = FeedId { member: self.member, number: FeedNumber(self.feed) };
         if charters.feed(feed).is_none() && charters.member_ids().contains(&self.member) {
             let data = self.data.display().to_string();
             for signed in interlock_store::stored_charters(&self.data)? {
-                charters = charters.with(&data, &signed)?.unwrap_or(charters);
+                charters = charters.with_stored(&data, &[signed])?;
                 if charters.feed(feed).is_some() {
                     break;
                 }
             }
         }
         Ok((first, later, charters))
+    }
+
+    /// How many of these versions, from the first on, are in the store and need no verification.
+    fn count_stored(&self, later: &[SignedCharter]) -> usize {
+        if later.is_empty() {
+            return 0;
+        }
+        // A store that cannot be read is reported when the node opens it.
+        let stored = interlock_store::stored_charters(&self.data).unwrap_or_default();
+        later.iter().take_while(|it| stored.iter().any(|row| row.document == it.document)).count()
     }
 
     /// The versions in the charter file and in the store. The node may be running.

@@ -33,6 +33,8 @@ pub(super) struct InstanceClient {
     takes_batches: AtomicBool,
     /// Whether it has answered a drawdown check. An instance of 0.4.0 refuses a whole batch that contains one.
     takes_drawdowns: AtomicBool,
+    /// Held while charter versions are offered to it.
+    pub offering: Arc<tokio::sync::Mutex<()>>,
 }
 
 impl InstanceClient {
@@ -43,6 +45,7 @@ impl InstanceClient {
             waiting: Mutex::default(),
             takes_batches: AtomicBool::new(false),
             takes_drawdowns: AtomicBool::new(false),
+            offering: Arc::default(),
         })
     }
 

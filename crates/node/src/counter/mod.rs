@@ -15,6 +15,7 @@ pub(crate) mod keys;
 mod mode;
 pub(crate) mod monitor;
 mod moves;
+mod offers;
 mod outbox;
 mod outcomes;
 pub(crate) mod plan;
@@ -26,11 +27,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use interlock_engine::charter::SignedCharter;
-use interlock_engine::charter::file::ChainFile;
 use interlock_engine::ledger::rows::OutboxRow;
 use interlock_engine::local::Mode;
-use interlock_engine::replica::signed_charters;
 use interlock_record::{ConsortiumId, FeedId, PublicKey};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
@@ -49,12 +47,12 @@ pub(crate) use self::context::{CounterContext, CounterState};
 pub(crate) use self::erasures::{NamedLoan, erased_at};
 pub use self::keys::CounterKey;
 pub(crate) use self::keys::{UnsealedEntry, sender_of, undo_of};
+use self::offers::CharterOffer;
 pub(crate) use self::outbox::{keep_connected, keep_in_step};
 pub(crate) use self::progress::ReconcileStage;
 use self::reconcile::StandbyMarksTimer;
 pub(crate) use self::updates::decode_update;
 use crate::config::CounterConfig;
-use crate::storage::reads::read_for_stream;
 use crate::system::clock::Clock;
 use crate::transport::{Credentials, Network, Roster, Transport};
 
@@ -238,7 +236,8 @@ impl Counter {
             operation: Some(operation),
             keeps_copies: true,
         };
-        for _ in 0..2 {
+        // The first offer may be one that began before the newest version arrived.
+        for _ in 0..3 {
             let mut response = client.call(request(operation.clone())).await?;
             if !response.needs_charters {
                 if matches!(operation, Operation::Check(_)) {
@@ -248,18 +247,9 @@ impl Counter {
                 }
                 return Ok(response);
             }
-            let store = node.store.clone();
-            let mut versions = read_for_stream(move || signed_charters(&store, 2)).await?;
-            versions.insert(
-                0,
-                SignedCharter {
-                    document: charters.chain()[0].text.clone(),
-                    signatures: Vec::new(),
-                },
-            );
-            let file = serde_json::to_string(&ChainFile::of(&versions))
-                .expect("a charter file has only text");
-            Box::pin(client.call(request(Operation::Offer(file)))).await?;
+            let key_check = self.key.check();
+            Box::pin(CharterOffer { client: client.clone(), node: node.clone(), key_check }.run())
+                .await?;
         }
         Err(unavailable("it lacks this node's charter version"))
     }

@@ -9,13 +9,14 @@ use interlock_engine::charter::Charters;
 use interlock_engine::ledger::{Column, Ledger as _, timer_key, timer_subjects, timers_through};
 use interlock_engine::replica::{PeerView, QuotaUse, WithholdingSign};
 use interlock_record::{Measure, MemberId, SubjectTag, Time};
-use interlock_wire::v1::ReportingStatus;
+use interlock_wire::v1::{Absence, ReportingStatus};
 
 use super::MAX_DUE_COUNTED;
 use super::builder::{Labels, MetricsBuilder};
 use super::review_backlog::ReviewBacklog;
 use crate::peers::admission::AccountView;
 use crate::peers::withholding::lag_seconds;
+use crate::readiness::absence::absence;
 use crate::runtime::handles::NodeHandles;
 use crate::system::threads::run_blocking;
 use crate::writer::Report;
@@ -24,6 +25,7 @@ use crate::writer::Report;
 pub(super) struct LeaderScrape {
     pub report: Arc<Report>,
     pub charters: Arc<Charters>,
+    pub absence: Absence,
     pub can_sign: bool,
     pub accounts: Vec<(MemberId, AccountView)>,
     pub refusals: Vec<(&'static str, u64)>,
@@ -85,6 +87,7 @@ impl LeaderScrape {
             accounts: members.map(|member| (member, links.admission.view(member))).collect(),
             open_drafts: mailbox.open_drafts(handles.read.me, &charters, at).len()
                 + mailbox.members_with_unreadable_drafts(&charters).len(),
+            absence: absence(charters.newest(), handles.read.feed, &report),
             charters,
             refusals: links.refusals(),
             can_sign: handles.read.signing_problem(&report, links).is_none(),
@@ -106,6 +109,7 @@ impl LeaderScrape {
         self.people(to);
         self.arrears(to);
         self.peers(to);
+        self.absent_members(to);
         self.budgets(to);
         self.withholding(to);
     }
@@ -241,6 +245,24 @@ impl LeaderScrape {
             (peer(view.member), waits(view.member).map_or(0, |(_, frames)| whole(*frames)))
         });
         to.gauges("peer_waiting_frames", "Messages queued for the peer, at most 1,024", waiting);
+    }
+
+    fn absent_members(&self, to: &mut MetricsBuilder) {
+        let absence = &self.absence;
+        let help = "Other members without a connection in either direction";
+        to.gauge("absent_members", help, whole(absence.members.len()));
+        let kinds = [
+            ("ERASURES", absence.blocks_erasures),
+            ("SIGNING_AFTER_RESTART", absence.blocks_signing_after_restart),
+            ("VOTES", absence.blocks_votes),
+        ];
+        let blocked = kinds
+            .map(|(kind, is_blocked)| (vec![("kind", kind.to_owned())], u64::from(is_blocked)));
+        let help =
+            "1 while too few groups are connected for ERASURES, SIGNING_AFTER_RESTART or VOTES";
+        to.gauges("absence_blocks", help, blocked.into_iter());
+        let help = "Statements that a member has asked to erase and that are not destroyed yet";
+        to.gauge("pending_erasures", help, absence.pending_erasures);
     }
 
     fn budgets(&self, to: &mut MetricsBuilder) {

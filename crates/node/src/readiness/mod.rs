@@ -2,6 +2,7 @@
 //!
 //! Every answer, probe and metric takes it from `Readiness::judge`.
 
+pub(crate) mod absence;
 pub(crate) mod clock_watch;
 pub(crate) mod cluster;
 mod content;

@@ -8,7 +8,7 @@ use interlock_engine::charter::{Charter, SignedCharter};
 use interlock_engine::ledger::MetaKey;
 use interlock_engine::local::{LocalSettings, Mode};
 use interlock_engine::replica::{
-    MissingHead, Replica, ReplicaConfig, SEEN_EVERY, SigningPrecondition, head_of,
+    MissingHead, Replica, ReplicaConfig, SigningPrecondition, head_of,
 };
 use interlock_record::{ConsortiumId, FeedId, Placeholders, Signer, Time};
 use interlock_store::{ContentKeys, Store};
@@ -318,7 +318,7 @@ impl Writing {
             peers: effects,
             destructions,
             unconfirmed,
-            seen_every: node.config.seen_every.unwrap_or(SEEN_EVERY),
+            seen_every: node.config.seen_every,
             meters,
             clock: node.clock.clone(),
         };
@@ -412,7 +412,7 @@ pub(crate) fn start_of(
     {
         tracing::warn!(
             sequence = head.sequence,
-            "last-signed is missing or empty: the node signs once every active member has reported the head of its feed"
+            "last-signed is missing or empty: the node signs once every active member has reported the head of its feed, or ten minutes after half of the other groups have"
         );
         last_signed.remember(head)?;
     }

@@ -31,6 +31,7 @@ use crate::access::Caller;
 use crate::peers::Links;
 use crate::peers::admission::AccountView;
 use crate::peers::withholding::lag_seconds;
+use crate::readiness::absence::absence;
 use crate::readiness::disk_space::DiskSpace;
 use crate::readiness::disk_space::DiskWatch;
 use crate::writer::Report;
@@ -130,6 +131,7 @@ impl Operator for OperatorService {
                 .sync
                 .unavailable_statements
                 .min(report.missing_statements),
+            absence: Some(absence(charters.newest(), self.feed, &report)),
             cluster: None,
         };
         Ok(Response::new(self.with_leaders_status(own).await))
@@ -288,7 +290,13 @@ impl OperatorService {
         let cluster = Some(cluster.status());
         let Some(leaders) = leaders else {
             let not_signing = "this node reaches no leader: see `interlock cluster status`".into();
-            return v1::GetStatusResponse { not_signing, brake: None, cluster, ..own };
+            return v1::GetStatusResponse {
+                not_signing,
+                brake: None,
+                absence: None,
+                cluster,
+                ..own
+            };
         };
         let counter =
             leaders.counter.clone().map(|it| standby::counter_status(it, own.counter.as_ref()));

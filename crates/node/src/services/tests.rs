@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_engine::charter::Charters;
-use interlock_engine::replica::{Replica, SEEN_EVERY, SigningPrecondition};
+use interlock_engine::replica::{Replica, SigningPrecondition};
 use interlock_record::{Country, Signer, SubjectTag};
 use interlock_store::{ContentKeys, Store};
 use interlock_trials::consortium::{Consortium, Shape, feed};
@@ -150,7 +150,7 @@ impl StoppedNode {
             peers: PeerEffects::new(links, writer, mpsc::channel(1).0, charters),
             destructions: Some(PurgeHandle::default()),
             unconfirmed: None,
-            seen_every: SEEN_EVERY,
+            seen_every: None,
             meters: WriterMeters::default(),
             clock,
         };

@@ -128,8 +128,8 @@ pub struct WriterParts {
     pub destructions: Option<PurgeHandle>,
     /// Removed once the replica has confirmed the head of its feed.
     pub unconfirmed: Option<UnconfirmedMarker>,
-    /// How often the node publishes which heads it has seen.
-    pub seen_every: Span,
+    /// How often the node publishes which heads it has seen, if that is configured.
+    pub seen_every: Option<Span>,
     /// Measures steps and commits.
     pub meters: WriterMeters,
     /// The clock.
@@ -179,6 +179,7 @@ pub fn spawn(
             next_tick: Instant::now(),
             next_report: Instant::now(),
             stepped_at: Instant::now(),
+            last_clock: clock.now(),
             replica,
             pipeline,
             withholding: WithholdingLog::default(),
@@ -205,12 +206,14 @@ struct Writer {
     divided: Option<(u64, DividedWrite)>,
     last_ticket: u64,
     unconfirmed: Option<UnconfirmedMarker>,
-    seen_every: Span,
+    seen_every: Option<Span>,
     /// When the next timer is due.
     due: Option<Time>,
     next_tick: Instant,
     next_report: Instant,
     stepped_at: Instant,
+    /// What the clock showed at the last step.
+    last_clock: Time,
     withholding: WithholdingLog,
     sync: SyncTracker,
     meters: WriterMeters,
@@ -330,9 +333,7 @@ impl Writer {
         let was_braked = self.replica.brake().engaged_at;
         let key_was_shared = self.replica.signed_elsewhere().is_some();
         let begun = Instant::now();
-        let elapsed = begun.duration_since(std::mem::replace(&mut self.stepped_at, begun));
-        let elapsed = i64::try_from(elapsed.as_micros()).ok().and_then(Span::from_micros);
-        self.replica.note_elapsed(elapsed.unwrap_or(Span::MAX));
+        self.note_elapsed(begun, clock);
         let Step { changes, effects, journal, signed } =
             self.replica.step(self.pipeline.ledger(), clock, inputs)?;
         // The step may have found that the clock is wrong.
@@ -383,6 +384,15 @@ impl Writer {
             self.due = set.take(1).chain(self.due).min();
         }
         Ok(())
+    }
+
+    /// Tells the replica how much time has passed since its last step. The steps of a test clock count too.
+    fn note_elapsed(&mut self, now: Instant, clock: Time) {
+        let real = now.duration_since(std::mem::replace(&mut self.stepped_at, now));
+        let real =
+            i64::try_from(real.as_micros()).ok().and_then(Span::from_micros).unwrap_or(Span::MAX);
+        let shown = clock.since(std::mem::replace(&mut self.last_clock, clock));
+        self.replica.note_elapsed(if self.clock.is_compared() { real } else { real.max(shown) });
     }
 
     /// Finds the caller that waits for an effect. A divided write is answered after its last part.

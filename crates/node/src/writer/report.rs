@@ -56,6 +56,8 @@ pub struct Report {
     pub unreadable_charter: Option<UnreadableCharter>,
     /// Statements whose content other members are asked for.
     pub missing_statements: u64,
+    /// Statements that an `Erase` names and whose content is not destroyed yet.
+    pub pending_erasures: u64,
     /// The verdict on the node's clock.
     pub clock: ClockStatus,
     /// How the clock compares with those of peers, where that is known.
@@ -88,6 +90,7 @@ impl Report {
             loss: replica.loss(),
             unreadable_charter: replica.unreadable_charter(),
             missing_statements: replica.missing_statements(),
+            pending_erasures: replica.pending_erasures(),
             clock: replica.clock(),
             clocks: replica.clock_samples().collect(),
             horizon: replica.horizon(clock),
@@ -119,6 +122,7 @@ impl Report {
             loss: store.loss()?,
             unreadable_charter: fresh.unreadable_charter,
             missing_statements: fresh.missing_statements,
+            pending_erasures: 0,
             clock: fresh.clock,
             clocks: Vec::new(),
             horizon: Time::MIN,

@@ -55,6 +55,13 @@ pub struct Charters {
     members: BTreeSet<MemberId>,
 }
 
+/// Whether a version's signatures have been verified before.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Signatures {
+    Unverified,
+    Verified,
+}
+
 impl Charters {
     /// A consortium's first charter alone.
     pub fn first(charter: Charter) -> Self {
@@ -75,6 +82,18 @@ impl Charters {
             rivals: None,
             policies,
             members,
+        }
+    }
+
+    /// The chain to which `later` should be added: `cached` if it has no other versions than these, so
+    /// that they need not be read again, and otherwise `first` alone.
+    pub fn cached_or_first(cached: Option<&Self>, first: Charter, later: &[SignedCharter]) -> Self {
+        let is_listed = |charter: &Arc<Charter>| {
+            charter.id() == first.id() || later.iter().any(|it| it.document == charter.text)
+        };
+        match cached {
+            Some(cached) if cached.known().all(is_listed) => cached.clone(),
+            _ => Self::first(first),
         }
     }
 
@@ -125,7 +144,16 @@ impl Charters {
     /// # Errors
     /// As [`Self::with`].
     pub fn with_all(self, file: &str, later: &[SignedCharter]) -> Result<Self, BadCharter> {
-        later.iter().try_fold(self, |known, signed| Ok(known.with(file, signed)?.unwrap_or(known)))
+        self.extended(file, later, Signatures::Unverified)
+    }
+
+    /// As [`Self::with_all`], **without verifying signatures**: for versions that were verified when
+    /// they were stored.
+    ///
+    /// # Errors
+    /// As [`Self::with`].
+    pub fn with_stored(self, file: &str, stored: &[SignedCharter]) -> Result<Self, BadCharter> {
+        self.extended(file, stored, Signatures::Verified)
     }
 
     /// Adds a signed version; returns the new chain, or none if the version is known already.
@@ -133,18 +161,13 @@ impl Charters {
     /// # Errors
     /// [`BadCharter`]. `file` names the document in errors.
     pub fn with(&self, file: &str, signed: &SignedCharter) -> Result<Option<Self>, BadCharter> {
-        if signed.signatures.len() > MAX_SIGNATURES {
-            return Err(BadCharter::TooMany { what: "signatures", most: MAX_SIGNATURES });
-        }
-        let charter = Charter::parse(file, &signed.document).map_err(|error| {
-            let known = |id: &Digest| self.known.get(id).map(AsRef::as_ref);
-            UnreadableCharter::read(signed, known).map_or_else(|| error.into(), BadCharter::from)
-        })?;
-        if self.known.contains_key(&charter.id()) {
-            return Ok(None);
-        }
-        sign::check(self.predecessor_of(&charter)?, &charter, &signed.signatures)?;
-        self.with_unchecked(charter).map(Some)
+        let after = self.clone().with_all(file, std::slice::from_ref(signed))?;
+        Ok((after.known.len() > self.known.len()).then_some(after))
+    }
+
+    /// Whether this document is a known version.
+    pub fn knows(&self, document: &str) -> bool {
+        self.known.contains_key(&super::id_of(document))
     }
 
     /// The chain that would follow if a quorum signed `draft` and an operator applied it.
@@ -153,7 +176,9 @@ impl Charters {
     /// [`BadCharter`], if it would be refused.
     pub fn with_draft(&self, draft: Charter) -> Result<Self, BadCharter> {
         self.predecessor_of(&draft)?;
-        let after = self.with_unchecked(draft)?;
+        let mut after = self.clone();
+        after.insert(draft)?;
+        let after = Self::choose(after.known, self.chain[0].clone());
         self.may_advance_to(&after)?;
         Ok(after)
     }
@@ -164,6 +189,38 @@ impl Charters {
         let policies = self.policies.clone().before(now).then(now, self.policy_at(later).clone());
         // A full schedule without a pending policy has nothing to bring forward.
         Self { policies: policies.unwrap_or_else(|_| self.policies.clone()), ..self.clone() }
+    }
+
+    /// Adds versions, and then chooses the chain once.
+    fn extended(
+        mut self,
+        file: &str,
+        later: &[SignedCharter],
+        signatures: Signatures,
+    ) -> Result<Self, BadCharter> {
+        let before = self.known.len();
+        for signed in later {
+            if signed.signatures.len() > MAX_SIGNATURES {
+                return Err(BadCharter::TooMany { what: "signatures", most: MAX_SIGNATURES });
+            }
+            if self.knows(&signed.document) {
+                continue;
+            }
+            let charter = Charter::parse(file, &signed.document).map_err(|error| {
+                let known = |id: &Digest| self.known.get(id).map(AsRef::as_ref);
+                UnreadableCharter::read(signed, known)
+                    .map_or_else(|| error.into(), BadCharter::from)
+            })?;
+            let previous = self.predecessor_of(&charter)?;
+            if signatures == Signatures::Unverified {
+                sign::check(previous, &charter, &signed.signatures)?;
+            }
+            self.insert(charter)?;
+        }
+        if self.known.len() == before {
+            return Ok(self);
+        }
+        Ok(Self::choose(self.known, self.chain[0].clone()))
     }
 
     /// The version that `charter` names as the one before it, if it may follow that.
@@ -180,8 +237,8 @@ impl Charters {
         Ok(previous.as_ref())
     }
 
-    /// Adds a version if there is room for it.
-    fn with_unchecked(&self, charter: Charter) -> Result<Self, BadCharter> {
+    /// Adds a version if there is room for it. The caller must choose the chain again.
+    fn insert(&mut self, charter: Charter) -> Result<(), BadCharter> {
         if self.known.len() >= MAX_POLICIES {
             return Err(BadCharter::TooMany { what: "charter versions", most: MAX_POLICIES });
         }
@@ -190,9 +247,8 @@ impl Charters {
         if siblings >= MAX_RIVALS {
             return Err(BadCharter::TooMany { what: "rivals of one version", most: MAX_RIVALS });
         }
-        let mut known = self.known.clone();
-        known.insert(charter.id(), Arc::new(charter));
-        Ok(Self::choose(known, self.chain[0].clone()))
+        self.known.insert(charter.id(), Arc::new(charter));
+        Ok(())
     }
 
     /// Builds the chain: follows each version's successor until there is none, or several rivals.
@@ -208,7 +264,7 @@ impl Charters {
                     policies = policies
                         .before(from)
                         .then(from, next.policy.clone())
-                        .expect("later policies were dropped, and `with` limits their number");
+                        .expect("later policies were dropped, and `insert` limits their number");
                     scheduled.retain(|it| it.effective_from < Some(from));
                     scheduled.push(next.clone());
                     chain.push(next.clone());

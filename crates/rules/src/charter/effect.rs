@@ -1,7 +1,50 @@
 //! Whether new charter versions can change a decision.
 
+use interlock_record::{Span, Time};
+
 use super::{Charter, Charters, Feed, Limits};
 use crate::policy::{PeerReceipts, Policy, Schedule};
+
+/// The least time in which every lender can be expected to install a pepper.
+const PEPPER_NOTICE: Span = Span::from_days(2);
+
+impl Charter {
+    /// Whether adopting this version at `now` may revise what was decided since its date.
+    pub fn is_late(&self, previous: &Self, now: Time) -> bool {
+        self.effective_from.is_some_and(|from| from < now) && !self.only_admits_members(previous)
+    }
+
+    /// Whether it adds members, and changes nothing for which its date matters. New members have no
+    /// earlier records, so their own groups and quotas do not.
+    pub fn only_admits_members(&self, previous: &Self) -> bool {
+        let keeps_members = previous.members.iter().all(|(id, old)| {
+            self.members.get(id).is_some_and(|new| {
+                new.status == old.status && new.group == old.group && new.feeds == old.feeds
+            })
+        });
+        let mut policy = self.policy.clone();
+        policy.groups.clone_from(&previous.policy.groups);
+        // Where receipts count, each new peer lowers the share of peers that have acted.
+        if policy.peer_receipts == PeerReceipts::Ignore {
+            policy.peers.clone_from(&previous.policy.peers);
+        }
+        self.members.len() > previous.members.len()
+            && keeps_members
+            && policy == previous.policy
+            && self.rules == previous.rules
+            && self.limits == previous.limits
+            && self.pepper_epoch == previous.pepper_epoch
+            && self.counter == previous.counter
+            && self.resolves.is_empty()
+            // An earlier date brings pending terms forward.
+            && self.effective_from >= previous.effective_from
+    }
+
+    /// Whether it takes effect too soon for a pepper that lenders have yet to install.
+    pub fn is_too_soon_for_pepper(&self, now: Time) -> bool {
+        self.effective_from.is_some_and(|from| from < now.plus(PEPPER_NOTICE))
+    }
+}
 
 impl Charters {
     /// Whether every decision is the same as when `earlier` was the newest version. If in doubt, it is not.

@@ -217,7 +217,7 @@ impl Host {
     }
 
     /// What this node should say that it has seen.
-    pub(super) fn seen_due(&mut self, now: Time, every: Span) -> Vec<Statement> {
+    pub(super) fn seen_due(&mut self, now: Time, every: Option<Span>) -> Vec<Statement> {
         let clock = self.clock(now);
         self.replica.seen_due(clock, every)
     }

@@ -58,15 +58,17 @@ impl Network {
     /// When there is no such member.
     pub fn see(&mut self, member: MemberId) {
         let now = self.now;
-        let seen = self.host_mut(member).seen_due(now, Span::ZERO);
+        let seen = self.host_mut(member).seen_due(now, Some(Span::ZERO));
         if !seen.is_empty() {
             self.publish(member, seen, None);
         }
     }
 
     /// From now on every member publishes so often which heads it has seen, as nodes do.
-    pub const fn see_every(&mut self, every: Span) {
-        self.seen_every = Some(every);
+    /// `None` selects a node's default interval.
+    pub fn see_every(&mut self, every: impl Into<Option<Span>>) {
+        self.acknowledges = true;
+        self.seen_every = every.into();
     }
 
     /// From now on steps are recorded in this trace.

@@ -116,6 +116,7 @@ impl Plan {
             faults.push(fault);
         }
         add_recoveries(&mut faults, shape, &hostile, seed);
+        add_absences(&mut faults, shape);
         faults.sort_by_key(|fault| fault.at_ms);
         debug_assert!(kind.hostile < kind.witnesses);
         Self { faults }
@@ -160,6 +161,17 @@ fn add_recoveries(faults: &mut Vec<Fault>, shape: &TrialShape, hostile: &[Member
     if shape.faults > 0 && dice.permille(500) && !hostile.contains(&member) {
         let until_ms = dice.below(shape.busy_ms());
         faults.push(Fault { at_ms: 0, until_ms, kind: FaultKind::LateJoin(member) });
+    }
+}
+
+/// Divides the trial into equal turns, in each of which other members are offline.
+fn add_absences(faults: &mut Vec<Fault>, shape: &TrialShape) {
+    let turns = shape.members.checked_div(shape.absent).unwrap_or(0);
+    let start_ms = |turn: u32| shape.busy_ms() * u64::from(turn) / u64::from(turns);
+    for number in 0..turns * shape.absent {
+        let turn = number / shape.absent;
+        let kind = FaultKind::Crash(crate::consortium::member(number), None);
+        faults.push(Fault { at_ms: start_ms(turn), until_ms: start_ms(turn + 1), kind });
     }
 }
 

@@ -69,7 +69,7 @@ impl Run {
         }
         let mut network = Network::new(consortium, FAIR, trial.seed);
         network.set_trace(trace);
-        network.see_every(seen_every(trial.seed));
+        network.see_every(seen_every(trial));
         let members = network.members();
         let honest = members.iter().copied().filter(|member| !hostile.contains(member));
         let honest: Vec<MemberId> = honest.collect();
@@ -344,7 +344,11 @@ impl Run {
 }
 
 /// How often nodes publish which heads they have seen. In a quiet consortium most records have nothing else, so
-/// most trials do it more rarely than usual.
-fn seen_every(seed: u64) -> Span {
-    Dice::new(seed ^ 0x5365_656e).weighted(&[(SEEN_EVERY, 1), (Span::from_secs(300), 3)])
+/// most trials do it more rarely than usual. Trials with absent members use a node's default.
+fn seen_every(trial: &Trial) -> Option<Span> {
+    if trial.shape.absent > 0 {
+        return None;
+    }
+    let mut dice = Dice::new(trial.seed ^ 0x5365_656e);
+    Some(dice.weighted(&[(SEEN_EVERY, 1), (Span::from_secs(300), 3)]))
 }

@@ -14,6 +14,8 @@ pub(super) const QUIET: Span = Span::from_secs(150);
 pub struct TrialShape {
     /// How many members there are.
     pub members: u32,
+    /// How many of them are offline at a time, in turn, in addition to the faults.
+    pub absent: u32,
     /// How much time passes, the quiet part at the end included.
     pub lasts: Span,
     /// How many faults there are.
@@ -25,7 +27,7 @@ pub struct TrialShape {
 impl TrialShape {
     /// Twenty members for an hour.
     pub const USUAL: Self =
-        Self { members: 20, lasts: Span::from_secs(3_600), faults: 16, statements: 10 };
+        Self { members: 20, absent: 0, lasts: Span::from_secs(3_600), faults: 16, statements: 10 };
 
     /// How long things happen, ms.
     pub(super) fn busy_ms(&self) -> u64 {

@@ -76,13 +76,13 @@ fn only_a_complete_answer_of_another_group_counts_and_only_once() {
 fn without_last_signed_a_feed_with_records_waits_for_every_member() {
     let mut lone = opened(8, 2, careful(None));
     lone.step(at(0), vec![knows_nothing(member(2))]);
-    assert_eq!(lone.replica.awaited_members(), [4, 5, 6, 7].map(member));
+    assert_eq!(lone.replica.awaited_members(), [3, 4, 5, 6, 7].map(member));
     lone.step(at(0), vec![knows_nothing(member(4))]);
     assert_eq!((why(&lone), lone.replica.awaited_members()), (String::new(), vec![]));
 
     let record = RawSigner::new(&lone.consortium, feed(0, 1)).sign(at(0), &[flag(1, at(0))]);
     lone.take(at(0), &[&record]);
-    assert!(why(&lone).ends_with("waiting for m1, m3, m5, m6, m7"), "{}", why(&lone));
+    assert!(why(&lone).contains("waiting for m1, m3, m5, m6, m7;"), "{}", why(&lone));
     // A later charter version may name more members.
     let mut ahead = knows_nothing(member(1));
     if let Input::Frontier { charters, .. } = &mut ahead {

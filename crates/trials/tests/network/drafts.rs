@@ -9,7 +9,7 @@ use std::sync::Arc;
 use interlock_engine::charter::{Charter, CharterSignature, Role, SignedCharter};
 use interlock_engine::ledger::row;
 use interlock_engine::ledger::rows::MailboxRow;
-use interlock_engine::mailbox::{DraftAction, DraftOffer, DraftResult, OpenDraft};
+use interlock_engine::mailbox::{DRAFT_EXPIRY, DraftAction, DraftOffer, DraftResult, OpenDraft};
 use interlock_record::{FeedId, Time};
 use interlock_trials::consortium::{Consortium, Shape, feed, feed_key, governance_key, member};
 use interlock_trials::network::{Faults, Memory, Network};
@@ -201,12 +201,19 @@ fn a_member_votes_with_its_old_and_its_new_governance_key() {
 }
 
 #[test]
-fn applied_and_overtaken_drafts_leave_every_list_and_store() {
+fn an_applied_draft_leaves_every_store_and_an_overtaken_one_stays_with_its_proposer() {
     let mut network = start();
     let rival = draft(&network, "rival");
     publish(&mut network, 3, &rival);
     vote(&mut network, 1, 3, &rival);
     adopt(&mut network, |text| text);
+    let proposer = network.replica(member(3));
+    let overtaken = |now| proposer.mailbox().overtaken_drafts(proposer.charters(), now).len();
+    assert_eq!(overtaken(network.now()), 1);
+    assert_eq!(overtaken(rival.effective_from.expect("it has a date").plus(DRAFT_EXPIRY)), 0);
+    let peer = rival.feeds().next().expect("the charter has feeds");
+    assert!(offer(&network, 3, peer).drafts.is_empty());
+    assert!(withdraw(&mut network, 3, &rival));
     for at in network.members() {
         assert!(network.open_drafts(at).is_empty());
         let stored: Option<MailboxRow> = row(network.ledger(at), MAILBOX_KEY).expect("memory");

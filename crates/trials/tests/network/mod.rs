@@ -6,6 +6,8 @@
 // Small numbers made up for a test: none comes near the bounds of its type.
 #![allow(clippy::cast_possible_truncation, clippy::cast_possible_wrap, clippy::cast_sign_loss)]
 
+mod absent_at_start;
+mod acknowledging;
 mod activities;
 mod agreement;
 mod amending;

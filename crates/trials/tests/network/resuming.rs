@@ -146,7 +146,7 @@ fn the_quota_is_restored_from_the_index_or_from_an_older_programs_records() {
     assert_eq!(used(&lone), 600);
 }
 
-fn named(statements: &[Statement]) -> Vec<(FeedId, u64)> {
+pub(super) fn named(statements: &[Statement]) -> Vec<(FeedId, u64)> {
     let heads = statements.iter().flat_map(|statement| match statement {
         Statement::Seen(seen) => &seen.heads[..],
         _ => &[],

@@ -53,6 +53,6 @@ fn a_seed_gives_the_same_records_in_every_build() {
     let records = Trial { shape: SHAPE, seed: 1 }.run().records;
     assert_eq!(
         records.to_string(),
-        "831c956156cc6ab477806cc291da4315349e43c7c82ff1ca7f21153cbc763a35"
+        "ea07a7095074b3227836e82298b04a9795f772b5c65bf16d43bbb25c07b1308e"
     );
 }

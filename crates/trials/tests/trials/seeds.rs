@@ -62,3 +62,17 @@ fn a_hundred_hours_of_twenty_members_are_enough_to_meet_everything() {
 fn a_thousand_hours_of_twenty_members_end_well_and_meet_everything() {
     assert_every_state_is_reached(&play(TrialShape::USUAL, 1_000));
 }
+
+#[test]
+fn twelve_members_agree_although_a_third_are_absent_in_turn() {
+    let lasts = Span::from_secs(900);
+    let tally = play(TrialShape { members: 12, absent: 4, lasts, faults: 4, statements: 10 }, 2);
+    assert!(tally.of(State::CursorResumed) >= 24, "every member returned in both trials: {tally}");
+}
+
+#[test]
+#[ignore = "takes minutes: scripts/test full"]
+fn a_hundred_members_agree_although_a_third_are_absent_in_turn() {
+    let lasts = Span::from_secs(6_000);
+    play(TrialShape { members: 100, absent: 33, lasts, faults: 16, statements: 2 }, 1);
+}

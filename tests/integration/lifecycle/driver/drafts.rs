@@ -34,6 +34,9 @@ impl Driver<'_> {
             DraftStep::Adopt => {
                 let proposal = self.proposals[&proposer].clone();
                 self.adopt_as_reviewed(&proposal).await?;
+                for (lender, _) in self.before.open_drafts() {
+                    self.check_overtaken(*lender).await;
+                }
             }
             DraftStep::AdoptOvertaken => {
                 self.check_refused(&self.proposals[&proposer]).await;
@@ -120,6 +123,18 @@ impl Driver<'_> {
         let correction = self.propose_policy(proposer, thresholds, options, now);
         self.collect_quorum(&correction).await?;
         self.adopt_as_reviewed(&correction).await
+    }
+
+    /// The draft that a lender had open before this operation is listed if it was overtaken.
+    async fn check_overtaken(&self, lender: Lender) {
+        let expected = self.model.has_overtaken_draft(lender);
+        eventually(&format!("{lender:?} lists its draft as overtaken: {expected}"), async || {
+            let listed = self.governance(lender).list_drafts(v1::ListDraftsRequest {}).await;
+            let drafts = listed.map_err(|status| status.to_string())?.into_inner().overtaken_drafts;
+            let is_listed = drafts.iter().any(|it| it.hash == self.proposals[&lender].hash);
+            (is_listed == expected).then_some(()).ok_or_else(|| format!("{drafts:?}"))
+        })
+        .await;
     }
 
     /// No call accepts an overtaken draft, even with a quorum of signatures.

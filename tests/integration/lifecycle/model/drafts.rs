@@ -43,6 +43,10 @@ impl Model {
         self.drafts.iter().filter(|(_, draft)| draft.is_open_at(self.now))
     }
 
+    pub(crate) fn has_overtaken_draft(&self, proposer: Lender) -> bool {
+        self.drafts.get(&proposer).is_some_and(|it| it.is_overtaken && self.now < it.due + GRACE)
+    }
+
     pub(super) fn allows_draft_step(&self, proposer: Lender, step: DraftStep) -> bool {
         let (draft, then) = (self.drafts.get(&proposer), self.now + TICK);
         let open = draft.filter(|it| it.is_open_at(then));

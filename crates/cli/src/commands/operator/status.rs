@@ -3,7 +3,8 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::StatusView;
+use interlock_client::view::{AbsenceView, StatusView};
+use interlock_i18n::Language;
 use interlock_record::hex;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -35,9 +36,11 @@ impl Status {
             unresolved: it.unresolved.iter().map(Version::of).collect(),
             pending: it.pending.iter().map(Version::of).collect(),
             drafts: it.drafts.into_iter().map(Draft::of).collect(),
+            overtaken_drafts: it.overtaken_drafts.iter().map(Version::of).collect(),
             members_with_unreadable_drafts: it.members_with_unreadable_drafts,
         });
-        output.result(&Report { status: status.into(), charters })?;
+        let absence = status.absence.take().map(AbsenceView::from);
+        output.result(&Report { status: status.into(), charters, absence })?;
         Ok(Exit::Done)
     }
 }
@@ -48,6 +51,8 @@ struct Report {
     status: StatusView,
     /// None if the node is too old to report them.
     charters: Option<CharterStatus>,
+    /// None if the node is too old to report it, or its cluster has no leader.
+    absence: Option<AbsenceView>,
 }
 
 #[derive(Debug, Serialize)]
@@ -55,6 +60,7 @@ struct CharterStatus {
     unresolved: Vec<Version>,
     pending: Vec<Version>,
     drafts: Vec<Draft>,
+    overtaken_drafts: Vec<Version>,
     members_with_unreadable_drafts: Vec<String>,
 }
 
@@ -105,6 +111,14 @@ impl fmt::Display for Report {
             }
         }
         self.status.render(f)?;
+        if let Some(absence) = &self.absence
+            && let Some(summary) = absence.summary(str::to_owned)
+        {
+            write!(f, "\nabsent       {}", summary.text(Language::English))?;
+            for sentence in absence.consequences() {
+                write!(f, "\nabsent       {}", sentence.text(Language::English))?;
+            }
+        }
         for Version { number, effective_from, .. } in &charters.pending {
             let from = or_dash(effective_from.as_ref());
             write!(f, "\npending      policy and limits of charter version {number}, from {from}")?;
@@ -113,6 +127,13 @@ impl fmt::Display for Report {
             write!(
                 f,
                 "\ndraft        from {member}, which this node cannot read: it probably needs an upgrade"
+            )?;
+        }
+        for Version { number, hash, .. } in &charters.overtaken_drafts {
+            write!(
+                f,
+                "\ndraft        your version {number} ({}) was overtaken: see `interlock charter review`",
+                short(hash)
             )?;
         }
         for Draft { version, hash, proposer, awaits_signature } in &charters.drafts {

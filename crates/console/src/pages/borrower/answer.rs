@@ -2,7 +2,7 @@
 
 use askama::Template;
 use interlock_client::explanation::{activity_reason, partial_counts};
-use interlock_client::view::{AppliedBecause, EndedBecause, Term};
+use interlock_client::view::{AppliedBecause, EndedBecause, Term, member_list};
 use interlock_client::{Measure, Time, diagnostic};
 use interlock_i18n::{Message, msg};
 
@@ -190,7 +190,7 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
 
 /// A note on the members whose latest reports may be missing. A degraded node has a banner instead.
 pub(crate) fn unheard(staff: &Staff, members: &[String]) -> Option<Message> {
-    let names = words::items(members.iter().map(|it| Message::verbatim(staff.member_name(it))))?;
+    let names = member_list(members.iter().map(|it| staff.member_name(it)))?;
     staff.source.readiness.ready.then(|| msg!(ui_members_out_of_contact, names))
 }
 

@@ -60,6 +60,8 @@ pub(super) struct Step {
     /// When the node recorded its first entry.
     pub at: Time,
     pub kind: StepKind,
+    /// The number of steps that it represents. A full lane merges consecutive receipts.
+    pub count: usize,
 }
 
 #[derive(Debug, Clone)]
@@ -118,10 +120,9 @@ impl Cascade {
             JournalEventView::Applied(applied) => lane.enforce(applied),
             JournalEventView::Held(_) | JournalEventView::Erased(_) => None,
         };
-        lane.steps.extend(kind.map(|kind| Step { number, at, kind }));
+        lane.steps.extend(kind.map(|kind| Step { number, at, kind, count: 1 }));
         if lane.steps.len() > MAX_STEPS {
-            lane.steps.remove(0);
-            lane.is_partial = true;
+            lane.shorten();
         }
     }
 
@@ -163,6 +164,10 @@ impl Cascade {
 }
 
 impl Step {
+    pub(super) fn is_receipt(&self) -> bool {
+        self.statement().is_some_and(|it| it.kind == StatementKind::Receipt)
+    }
+
     pub(super) const fn statement(&self) -> Option<&Statement> {
         match &self.kind {
             StepKind::Statement(statement) => Some(statement),
@@ -172,6 +177,18 @@ impl Step {
 }
 
 impl Lane {
+    /// Removes one step. Receipts go first, so that those of many members do not displace the flags.
+    fn shorten(&mut self) {
+        let receipts = self.steps.windows(2).position(|pair| pair.iter().all(Step::is_receipt));
+        if let Some(index) = receipts {
+            let merged = self.steps.remove(index);
+            self.steps[index].count += merged.count;
+        } else {
+            self.steps.remove(0);
+            self.is_partial = true;
+        }
+    }
+
     fn flags(&mut self) -> impl Iterator<Item = &mut Statement> {
         self.steps.iter_mut().filter_map(|step| match &mut step.kind {
             StepKind::Statement(it) if it.kind == StatementKind::Flag => Some(it),

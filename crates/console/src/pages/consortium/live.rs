@@ -82,9 +82,7 @@ impl Live {
 
 impl LaneView {
     fn new(staff: &Staff, lane: &Lane, most: usize) -> Self {
-        let is_receipt =
-            |step: &Step| step.statement().is_some_and(|it| it.kind == StatementKind::Receipt);
-        let runs = lane.steps.chunk_by(|one, next| is_receipt(one) && is_receipt(next));
+        let runs = lane.steps.chunk_by(|one, next| one.is_receipt() && next.is_receipt());
         let mut steps: Vec<StepView> = runs.filter_map(|run| StepView::new(staff, run)).collect();
         let cut = steps.len().saturating_sub(most);
         steps.drain(..cut);
@@ -101,7 +99,7 @@ impl LaneView {
 impl StepView {
     /// One step, or consecutive receipts as one.
     fn new(staff: &Staff, run: &[Step]) -> Option<Self> {
-        let Step { number, at, kind } = run.last()?;
+        let Step { number, at, kind, .. } = run.last()?;
         let clock = |at: Time| staff.locale.format(at, &msg!(ui_cascade_format_clock));
         let when = Message::verbatim(clock(*at));
         let (icon, measure, title, lines) = match kind {
@@ -110,7 +108,7 @@ impl StepView {
                     || msg!(report_unnamed_lender),
                     |member| Message::verbatim(staff.member_name(member)),
                 );
-                let who = match run.len() - 1 {
+                let who = match run.iter().map(|step| step.count).sum::<usize>() - 1 {
                     0 => member,
                     count => msg!(ui_cascade_and_others, member, count),
                 };

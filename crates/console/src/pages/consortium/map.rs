@@ -3,11 +3,11 @@
 use std::f64::consts::TAU;
 
 use interlock_client::view::PeerView;
-use interlock_i18n::Message;
+use interlock_i18n::{Message, msg};
 use interlock_record::Measure;
 use unicode_width::UnicodeWidthChar as _;
 
-use super::cascade::Lane;
+use super::cascade::{Lane, Step};
 use super::live::{icon, measure_icon, statement_title};
 use super::members::Link;
 use crate::staff::Staff;
@@ -18,12 +18,16 @@ const MAX_MEMBERS: usize = 8;
 const RADII: (f64, f64) = (150.0, 122.0);
 /// The widest names, in Latin letters: of a member, and of this node's.
 const NAME_COLUMNS: (usize, usize) = (16, 18);
+/// The widest name of a member on a full map.
+const FULL_MAP_NAME_COLUMNS: usize = 13;
 
 pub(super) struct Map {
     pub name: String,
     pub members: Vec<Place>,
     /// The members that do not fit.
     pub more: usize,
+    /// Every other member, which the page shows if some do not fit.
+    pub dots: Vec<Dot>,
     /// This member's own statement.
     pub said: Option<Said>,
     /// The label of the latest borrower, whose lane the map illustrates.
@@ -54,6 +58,13 @@ pub(super) struct Place {
     pub said: Option<Said>,
 }
 
+/// A member in the overview below the map.
+pub(super) struct Dot {
+    pub name: String,
+    pub link: Link,
+    pub has_receipt: bool,
+}
+
 /// A member's latest statement about the borrower.
 pub(super) struct Said {
     pub number: u64,
@@ -69,28 +80,41 @@ impl Map {
                 Some(Said { number: step.number, icon: icon(it.kind), title: statement_title(it) })
             })
         };
+        let in_force = lane.and_then(|lane| lane.in_force.as_ref());
+        let has_receipt = |member: &str| in_force.is_some_and(|it| it.receipts.contains(member));
         let present = peers.iter().filter(|peer| !peer.has_left);
+        let dot = |peer: &PeerView| Dot {
+            name: staff.member_name(&peer.member).to_owned(),
+            link: Link::of(peer),
+            has_receipt: has_receipt(&peer.member),
+        };
+        let mut dots: Vec<Dot> = present.clone().map(dot).collect();
+        dots.sort_by_key(|dot| (dot.link, !dot.has_receipt));
+        let reports = lane.iter().flat_map(|lane| &lane.steps).filter(|step| !step.is_receipt());
+        let reporters: Vec<&str> =
+            reports.filter_map(Step::statement).filter_map(|it| it.record.member()).collect();
         let mut members: Vec<_> =
             present.map(|peer| (peer, Link::of(peer), said(&peer.member))).collect();
         let more = members.len().saturating_sub(MAX_MEMBERS);
-        members.sort_by_key(|(_, link, said)| (said.is_none(), *link == Link::Connected));
+        members.sort_by_key(|(peer, link, _)| (!reporters.contains(&peer.member.as_str()), *link));
         members.truncate(MAX_MEMBERS);
         members.sort_by_key(|(peer, ..)| &peer.member);
         let count = members.len();
-        let in_force = lane.and_then(|lane| lane.in_force.as_ref());
+        let columns = if count == MAX_MEMBERS { FULL_MAP_NAME_COLUMNS } else { NAME_COLUMNS.0 };
         let place = |(index, (peer, link, said)): (usize, (&PeerView, Link, Option<Said>))| {
             let ((x, y), name) = (position(index, count), staff.member_name(&peer.member));
             let above = if said.is_some() || link != Link::Connected { -52 } else { -37 };
             let initial = name.chars().take(1).flat_map(char::to_uppercase).collect();
-            let name = shortened(name, NAME_COLUMNS.0);
+            let name = shortened(name, columns);
             let text_y = if y < -60 { above } else { 44 };
-            let has_receipt = in_force.is_some_and(|it| it.receipts.contains(&peer.member));
+            let has_receipt = has_receipt(&peer.member);
             Place { x, y, text_y, name, initial, link, has_receipt, said }
         };
         Self {
             name: shortened(&staff.source.member_name, NAME_COLUMNS.1),
             members: members.into_iter().enumerate().map(place).collect(),
             more,
+            dots,
             said: said(&staff.source.member),
             borrower: lane.map(|lane| lane.label),
             enforced: lane.and_then(|lane| lane.enforced),
@@ -100,6 +124,16 @@ impl Map {
                 icon: measure_icon(it.measure),
             }),
         }
+    }
+
+    pub(super) fn connection_summary(&self) -> Message {
+        let is_connected = |dot: &&Dot| !matches!(dot.link, Link::Unavailable | Link::Blocked);
+        let connected = self.dots.iter().filter(is_connected).count();
+        msg!(ui_cascade_all_members, connected, total = self.dots.len())
+    }
+
+    pub(super) fn receipt_summary(&self) -> Message {
+        msg!(ui_cascade_receipts, count = self.dots.iter().filter(|dot| dot.has_receipt).count())
     }
 }
 

@@ -1,9 +1,14 @@
 //! The members' connections and flag quality, this member's quota, and the counter's state.
 
+use std::collections::BTreeMap;
+
 use askama::Template;
 use interlock_client::explanation::{duration, percent};
 use interlock_client::v1::{self, Role};
-use interlock_client::view::{CounterStatusView, PeerStanding, PeerView, QuotaView, time};
+use interlock_client::view::{
+    AbsenceView, CounterStatusView, PeerStanding, PeerView, QuotaView, StatusView, member_list,
+    time,
+};
 use interlock_i18n::{Message, msg};
 
 use crate::problem::Problem;
@@ -12,9 +17,11 @@ use crate::{filters, words};
 
 /// A shorter lag is a record on its way.
 const MIN_LAG_SECONDS: u64 = 5;
+/// A longer table is divided by connection, and its longer sections start collapsed.
+const MAX_OPEN_ROWS: usize = 12;
 
 /// This node's connection to another member.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Link {
     Connected,
     Lagging,
@@ -28,13 +35,27 @@ pub(super) enum Link {
 #[derive(Template)]
 #[template(path = "consortium/members.html")]
 pub(super) struct Members {
-    rows: Vec<Row>,
+    sections: Vec<TableSection>,
+    absence: Option<AbsenceNotice>,
     /// Whether the role may see connections and the quota.
     may_operate: bool,
     since: Option<String>,
     counting: bool,
     quota: Option<QuotaView>,
     counter: Option<CounterStatusView>,
+}
+
+struct AbsenceNotice {
+    summary: Message,
+    consequences: Vec<Message>,
+    is_warning: bool,
+}
+
+/// A part of the table. Every part but the first can be collapsed.
+struct TableSection {
+    /// The connection that its members share, if the role may see it.
+    link: Option<Link>,
+    rows: Vec<Row>,
 }
 
 struct Row {
@@ -89,8 +110,13 @@ impl Members {
         let v1::ListMembersResponse { members, since, counting, .. } =
             staff.client.call(&v1::ListMembersRequest {}).await?;
         let may_operate = staff.may(&[Role::Operate]);
+        let mut absence = None;
         let (quota, counter, peers) = if may_operate {
-            let (status, peers) = tokio::try_join!(staff.client.status(), staff.client.peers())?;
+            let request = v1::GetStatusRequest {};
+            let (mut status, peers) =
+                tokio::try_join!(staff.client.call(&request), staff.client.peers())?;
+            absence = status.absence.take().and_then(|it| AbsenceNotice::new(staff, &it.into()));
+            let status = StatusView::from(status);
             (status.quota, status.counter, peers.peers)
         } else {
             (None, None, Vec::new())
@@ -99,8 +125,7 @@ impl Members {
             let peer = peers.iter().find(|peer| peer.member == record.member);
             let others =
                 members.iter().filter(|it| it.group == record.group && it.member != record.member);
-            let others =
-                words::items(others.map(|it| Message::verbatim(staff.member_name(&it.member))));
+            let others = member_list(others.map(|it| staff.member_name(&it.member)));
             Row {
                 name: staff.member_name(&record.member).to_owned(),
                 is_own: record.member == staff.source.member,
@@ -113,7 +138,42 @@ impl Members {
         let mut rows: Vec<Row> = members.iter().map(row).collect();
         rows.sort_by_key(|row| !row.is_own);
         let since = time(since).map(|at| staff.locale.date(at));
-        Ok(Self { rows, may_operate, since, counting, quota, counter })
+        let sections = TableSection::divide(rows);
+        Ok(Self { sections, absence, may_operate, since, counting, quota, counter })
+    }
+}
+
+impl AbsenceNotice {
+    fn new(staff: &Staff, absence: &AbsenceView) -> Option<Self> {
+        Some(Self {
+            summary: absence.summary(|member| staff.member_name(member).to_owned())?,
+            consequences: absence.consequences(),
+            is_warning: absence.blocks_anything(),
+        })
+    }
+}
+
+impl TableSection {
+    /// The first row, which is this member's own, stays in the first section.
+    fn divide(mut rows: Vec<Row>) -> Vec<Self> {
+        let mut by_link = BTreeMap::<_, Vec<Row>>::new();
+        if rows.len() > MAX_OPEN_ROWS {
+            for row in rows.split_off(1) {
+                by_link.entry(row.link).or_default().push(row);
+            }
+        }
+        let mut sections = vec![Self { link: None, rows }];
+        sections.extend(by_link.into_iter().map(|(link, rows)| Self { link, rows }));
+        sections
+    }
+
+    /// By this id, the page keeps the section open or collapsed during updates.
+    fn id(&self) -> String {
+        self.link.map_or_else(|| "members-others".to_owned(), |link| format!("members-{link:?}"))
+    }
+
+    const fn starts_open(&self) -> bool {
+        self.rows.len() <= MAX_OPEN_ROWS
     }
 }
 

@@ -69,7 +69,8 @@ pub(super) async fn announcements(staff: &Staff) -> Vec<Announcement> {
     let pending = charters.iter().flat_map(|it| it.pending(staff.source.as_of));
     let pending = pending.map(|it| Announcement { tone: "", text: pending_title(staff, it) });
     let problem = drafts.problem.or_else(|| drafts::failure_notice(charters.as_ref().err()?));
-    open.chain(pending).chain(problem.map(|text| Announcement { tone: "warning", text })).collect()
+    let warnings = drafts.overtaken.into_iter().chain(problem);
+    open.chain(pending).chain(warnings.map(|text| Announcement { tone: "warning", text })).collect()
 }
 
 fn pending_title(staff: &Staff, charter: &Charter) -> Message {

@@ -177,3 +177,13 @@ fn as_many_differences_as_max_differences_are_told_apart() {
         assert_eq!((result.differ, result.differences.len()), (found as u64, listed));
     }
 }
+
+#[test]
+fn acknowledgements_are_omitted_if_the_bundle_would_be_too_large() {
+    let world = World::lock();
+    let full = export(&world.ledger, world.replica.charters(), SUBJECT, NOW()).expect("proven");
+    for (bundle_bytes, groups) in [(full.len(), 2), (full.len() - 1, 0)] {
+        let verdict = within(&world, NOW(), |room| room.bundle_bytes = bundle_bytes);
+        assert_eq!((verdict.decided.announced_now, seen(&verdict)), (Measure::Lock, groups));
+    }
+}

@@ -25,6 +25,7 @@ use crate::replica::step::work::Work;
 mod activities;
 mod activity_cases;
 mod activity_state;
+mod answers;
 mod attestation;
 mod cases;
 mod check;
@@ -53,6 +54,7 @@ pub use activities::{OwnActivity, activities_of_case};
 pub(crate) use activity_cases::keep_known_case;
 pub use activity_cases::{may_have_number, numbered_activities, own_case_number};
 pub use activity_state::{ActivityChange, ActivityState, StoredActivity};
+pub use answers::is_restart_blocked;
 pub(crate) use attestation::audit_name;
 pub(crate) use cases::remove_sealed_under;
 pub use cases::{case_number, notice_ref};
@@ -164,8 +166,7 @@ impl Publisher {
         };
         awaited
             .or_else(claimed)
-            .or_else(|| self.gate.missing_answers())
-            .or_else(|| self.gate.required_members(feeds).map(NotSigning::AwaitingAllMembers))
+            .or_else(|| self.gate.missing_answers(feeds))
             .or_else(|| feeds.clock_problem(now))
     }
 

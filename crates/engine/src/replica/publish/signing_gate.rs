@@ -7,16 +7,17 @@
 //! header: the replica signs nothing until its ledger has that record too.
 //!
 //! If the stored record was lost, the head is *unconfirmed*: any one member may hold the last record.
-//! Once the feed is known to have records, every active member must then answer.
-
-use std::collections::BTreeMap;
+//! Once the feed is known to have records, the replica then waits for every active member.
+//!
+//! Absent members delay signing only for a limited time, once half of the other groups have answered.
 
 use interlock_record::mutants::{Mutant, mutated};
-use interlock_record::{FeedId, MemberId, Time};
-use interlock_types::not_signing::NotSigning;
+use interlock_record::{FeedId, MemberId, Span, Time};
+use interlock_types::not_signing::{Fallback, NotSigning};
 
 use crate::charter::Charter;
 use crate::ledger::{Ledger, LedgerError};
+use crate::replica::publish::answers::{Answers, Tally};
 use crate::replica::publish::signed_record::{Awaited, shown_by};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{
@@ -24,12 +25,17 @@ use crate::replica::step::interface::{
 };
 use crate::replica::step::journal::JournalEvent;
 
+/// How long to wait for a quorum, once half of the other groups have answered.
+const QUORUM_WAIT: Span = Span::from_secs(10);
+/// How long to wait for all members from then on, if the head is unconfirmed.
+const ALL_MEMBERS_WAIT: Span = Span::from_secs(600);
+
 /// What a replica waits for before it signs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SigningPrecondition {
     /// It signs once it has the record that it signed last, if one is known, and a quorum of groups
     /// has sent all their heads. If none is known and the feed turns out to have records, it waits
-    /// for every active member.
+    /// for every active member. After a delay, half of the other groups are enough in both cases.
     Careful {
         /// The record that it signed last, as stored outside the ledger.
         last_signed: Option<SignedHead>,
@@ -67,20 +73,15 @@ pub(crate) struct SigningGate {
     shown: Option<Awaited>,
     /// The record that the operator has given up, with all before it that are missing.
     given_up: Option<MissingHead>,
-    /// How many other groups must answer.
-    needed: usize,
-    /// The other groups, and whether they have answered.
-    groups: BTreeMap<String, Answer>,
-    /// While the head is unconfirmed: the members that have answered, with their charter versions.
-    unconfirmed: Option<BTreeMap<MemberId, u32>>,
+    answers: Answers,
+    tally: Tally,
+    /// False after a forced or resumed start, after a signature, and with no other group to ask.
+    needs_quorum: bool,
+    is_unconfirmed: bool,
+    /// The time during which the tally has had half of the other groups.
+    waited_micros: i64,
     /// Why the start was forced; to be journaled with the next step.
     forced: Option<String>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Answer {
-    Awaited,
-    Given,
 }
 
 impl SigningGate {
@@ -90,9 +91,12 @@ impl SigningGate {
         start: SigningPrecondition,
         ledger: &dyn Ledger,
     ) -> Result<Self, LedgerError> {
-        let (groups, needed) = Self::groups_to_ask(charter, feeds.own);
-        let needed = if matches!(start, SigningPrecondition::Resumed { .. }) { 0 } else { needed };
-        let unconfirmed = matches!(
+        let answers = Answers::new();
+        let tally = Tally::new(charter, feeds.own.member, &answers);
+        let needs_quorum = tally.needed > 0
+            && !matches!(start, SigningPrecondition::Resumed { .. })
+            && !mutated(Mutant::OthersNotAsked);
+        let is_unconfirmed = matches!(
             start,
             SigningPrecondition::Careful { last_signed: None }
                 | SigningPrecondition::Unconfirmed { .. }
@@ -115,43 +119,31 @@ impl SigningGate {
             last_signed: awaited,
             shown: None,
             given_up: None,
-            needed,
-            groups,
-            unconfirmed: unconfirmed.then(BTreeMap::new),
+            answers,
+            tally,
+            needs_quorum,
+            is_unconfirmed,
+            waited_micros: 0,
             forced,
         };
         if gate.forced.is_none() {
             return Ok(gate);
         }
         let given_up = awaited.map(|awaited| awaited.missing(feeds.heads.sequence(feeds.own)));
-        Ok(Self { last_signed: None, given_up, needed: 0, ..gate })
+        Ok(Self { last_signed: None, given_up, needs_quorum: false, ..gate })
     }
 
-    /// The other active groups, and how many of them must answer.
-    fn groups_to_ask(charter: &Charter, feed: FeedId) -> (BTreeMap<String, Answer>, usize) {
-        let own = charter.group_of(feed.member);
-        let groups: BTreeMap<String, Answer> = charter
-            .groups()
-            .into_iter()
-            .filter(|group| Some(*group) != own)
-            .map(|group| (group.to_owned(), Answer::Awaited))
-            .collect();
-        // The quorum counts this node's own group.
-        let needed = (charter.quorum.saturating_sub(1) as usize).min(groups.len());
-        (groups, needed)
+    /// Counts time by the monotonic clock, so that setting the clock cannot shorten a wait.
+    pub(crate) fn note_elapsed(&mut self, elapsed: Span) {
+        if self.tally.has_half() {
+            self.waited_micros = self.waited_micros.saturating_add(elapsed.micros());
+        }
     }
 
     /// A new charter version is in force: its groups are asked. Answers already given stay valid.
     pub(crate) fn charter_changed(&mut self, charter: &Charter) {
-        let (mut groups, needed) = Self::groups_to_ask(charter, self.feed);
-        for (group, answer) in &mut groups {
-            if let Some(given) = self.groups.get(group) {
-                *answer = *given;
-            }
-        }
-        self.groups = groups;
-        // A forced or resumed start waits for no answers.
-        self.needed = if self.needed == 0 { 0 } else { needed };
+        self.tally = Tally::new(charter, self.feed.member, &self.answers);
+        self.needs_quorum &= self.tally.needed > 0;
     }
 
     /// A member has sent heads. Only a complete list counts as its answer.
@@ -162,17 +154,11 @@ impl SigningGate {
         extent: FrontierCompleteness,
         claim: Option<CharterClaim>,
     ) {
-        if let Some(answers) = &mut self.unconfirmed
-            && (extent == FrontierCompleteness::Complete || answers.contains_key(&from))
-        {
-            answers.insert(from, claim.map_or(0, |claim| claim.version));
-        }
-        if extent != FrontierCompleteness::Complete {
-            return;
-        }
-        let group = charter.group_of(from).and_then(|group| self.groups.get_mut(group));
-        if let Some(answer) = group {
-            *answer = Answer::Given;
+        let is_answer =
+            extent == FrontierCompleteness::Complete || self.answers.contains_key(&from);
+        let version = claim.map_or(0, |claim| claim.version);
+        if is_answer && self.answers.insert(from, version) != Some(version) {
+            self.tally = Tally::new(charter, self.feed.member, &self.answers);
         }
     }
 
@@ -231,78 +217,80 @@ impl SigningGate {
         both.max_by_key(|awaited| (awaited.is_replaced(), awaited.head.sequence))
     }
 
-    /// Whether no member can hold a record of this feed that this node does not know of.
+    /// Whether this node knows its last record, or has waited long enough for members to report it.
     pub(crate) const fn is_head_confirmed(&self) -> bool {
-        self.unconfirmed.is_none()
+        !self.is_unconfirmed
     }
 
-    /// This node has signed a record, which is therefore the head.
-    pub(super) fn confirm_head(&mut self) {
-        self.unconfirmed = None;
+    /// This node has signed a record, which is therefore the head. It needs no more answers, even if
+    /// the charter admits further groups.
+    pub(super) const fn confirm_head(&mut self) {
+        self.is_unconfirmed = false;
+        self.needs_quorum = false;
     }
 
-    /// Confirms the head if every member has answered and the ledger has all that they reported.
+    /// Confirms the head if the wait for members is over and the ledger has all that they reported.
     pub(super) fn try_confirm_head(&mut self, feeds: &Feeds, now: Time) {
-        if !self.is_head_confirmed()
+        let has_timed_out = self.has_lost_head(feeds) && self.has_waited(ALL_MEMBERS_WAIT);
+        if self.is_unconfirmed
             && self.awaited().is_none()
-            && self.silent_members(feeds.charters.newest()).next().is_none()
+            && (self.tally.silent_members.is_empty() || has_timed_out)
             && feeds.gossip.claimed_own_head(feeds.heads.sequence(self.feed), now).is_none()
         {
-            self.confirm_head();
+            self.is_unconfirmed = false;
         }
     }
 
-    /// The other active members that can run a node.
-    fn other_members(&self, charter: &Charter) -> impl Iterator<Item = MemberId> {
-        let members = charter.active().map(|(member, _)| member);
-        members
-            .filter(move |member| *member != self.feed.member && charter.has_active_feed(*member))
+    /// Whether the feed has records, and its last one is unknown. A feed without known records starts
+    /// as after a restart, so that founding and joining do not depend on every member.
+    fn has_lost_head(&self, feeds: &Feeds) -> bool {
+        self.is_unconfirmed && (feeds.heads.sequence(self.feed) > 0 || self.awaited().is_some())
     }
 
-    /// The members that have yet to confirm the head. An answer does not count while it names a
-    /// later charter version, because that version may add members.
-    fn silent_members(&self, charter: &Charter) -> impl Iterator<Item = MemberId> {
-        self.unconfirmed.iter().flat_map(move |answers| {
-            self.other_members(charter).filter(move |member| {
-                answers.get(member).is_none_or(|version| *version > charter.version)
-            })
-        })
+    const fn has_waited(&self, wait: Span) -> bool {
+        self.waited_micros >= wait.micros()
     }
 
-    /// The members that must all answer. A feed without known records needs only a quorum, so that
-    /// founding and joining do not depend on every member.
-    pub(super) fn required_members(&self, feeds: &Feeds) -> Option<Vec<MemberId>> {
-        if feeds.heads.sequence(self.feed) == 0 && self.awaited().is_none() {
-            return None;
-        }
-        let members: Vec<MemberId> = self.silent_members(feeds.charters.newest()).collect();
-        (!members.is_empty()).then_some(members)
+    pub(crate) const fn awaits_quorum(&self) -> bool {
+        self.needs_quorum && !self.tally.has_quorum() && !self.has_waited(QUORUM_WAIT)
     }
 
-    /// The members that must answer, or else those whose answers would count towards the quorum.
+    fn awaits_all_members(&self, feeds: &Feeds) -> bool {
+        self.has_lost_head(feeds)
+            && !self.tally.silent_members.is_empty()
+            && !self.has_waited(ALL_MEMBERS_WAIT)
+    }
+
+    /// The members whose answers would help to end the wait.
     pub(crate) fn awaited_members(&self, feeds: &Feeds) -> Vec<MemberId> {
         let charter = feeds.charters.newest();
-        let is_awaited = |member: &MemberId| {
-            let answer = charter.group_of(*member).and_then(|group| self.groups.get(group));
-            answer == Some(&Answer::Awaited)
-        };
-        match (self.required_members(feeds), self.missing_answers()) {
-            (Some(members), _) => members,
-            (None, Some(_)) => self.other_members(charter).filter(is_awaited).collect(),
-            (None, None) => Vec::new(),
+        let own_group = charter.group_of(self.feed.member);
+        let silent = self.tally.silent_members.iter().copied();
+        if self.awaits_all_members(feeds) {
+            silent.collect()
+        } else if self.awaits_quorum() {
+            silent.filter(|member| charter.group_of(*member) != own_group).collect()
+        } else {
+            Vec::new()
         }
     }
 
-    /// Which groups have not answered, while there are too few answers.
-    pub(crate) fn missing_answers(&self) -> Option<NotSigning> {
-        let missing = |(group, answer): (&String, &Answer)| {
-            (*answer == Answer::Awaited).then(|| group.clone())
-        };
-        let missing: Vec<String> = self.groups.iter().filter_map(missing).collect();
-        let given = self.groups.len() - missing.len();
-        if given >= self.needed || mutated(Mutant::OthersNotAsked) {
-            return None;
+    /// Who has not answered, while the replica waits for answers.
+    pub(super) fn missing_answers(&self, feeds: &Feeds) -> Option<NotSigning> {
+        let Tally { answered, needed, short_of_half, .. } = self.tally;
+        let wait = if self.has_lost_head(feeds) { ALL_MEMBERS_WAIT } else { QUORUM_WAIT };
+        let left_micros = u64::try_from(wait.micros() - self.waited_micros).unwrap_or(0);
+        let wait_seconds = left_micros.div_ceil(1_000_000);
+        let fallback = short_of_half.map(|more_groups| Fallback { more_groups, wait_seconds });
+        if self.awaits_quorum() {
+            let groups = self.tally.silent_groups.clone();
+            // It is worth mentioning only if it needs fewer answers than the quorum does.
+            let fallback = fallback.filter(|it| answered + it.more_groups < needed);
+            return Some(NotSigning::AwaitingPeers { answered, needed, groups, fallback });
         }
-        Some(NotSigning::AwaitingPeers { answered: given, needed: self.needed, groups: missing })
+        self.awaits_all_members(feeds).then(|| NotSigning::AwaitingAllMembers {
+            members: self.tally.silent_members.clone(),
+            fallback,
+        })
     }
 }

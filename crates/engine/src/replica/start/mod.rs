@@ -6,7 +6,7 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, Signer, SigningKey, Time};
 
 use crate::charter::{BadCharter, Charter, Charters, SignedCharter};
-use crate::ledger::rows::{CountersRow, Encoding};
+use crate::ledger::rows::{CountersRow, Encoding, RestoreRow};
 use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
 use crate::local::{CounterUse, LocalSettings};
 use crate::replica::Replica;
@@ -19,6 +19,7 @@ use crate::replica::member::writes::WriteTimers;
 use crate::replica::publish::returned::ReturnedRecords;
 use crate::replica::publish::{Publisher, SigningGate, SigningPrecondition};
 use crate::replica::replication::accept::{Feeds, corrupt_charter, signed_charters};
+use crate::replica::replication::forks::unnamed_feeds;
 use crate::replica::replication::loss::Loss;
 use crate::replica::step::interface::BatchLimits;
 
@@ -70,15 +71,17 @@ impl Replica {
     /// [`OpenError`]; nothing has changed.
     pub fn open(ledger: &dyn Ledger, opening: ReplicaConfig) -> Result<Self, OpenError> {
         let ReplicaConfig { first, later, feed, signer, start } = opening;
-        let mut charters = stored_charters(ledger, Charters::first(first))?;
+        let mut charters = with_stored_charters(Charters::first(first), ledger)?;
         let stored = charters.newest().clone();
-        let mut unsaved = Vec::new();
+        let mut unsaved: Vec<SignedCharter> = Vec::new();
         for signed in later {
-            if let Some(more) = charters.with("charter", &signed)? {
-                charters = more;
+            // The signatures of a second copy are not verified, so it must not be stored.
+            let is_copy = unsaved.iter().any(|it| it.document == signed.document);
+            if !is_copy && !charters.knows(&signed.document) {
                 unsaved.push(signed);
             }
         }
+        charters = charters.with_all("charter", &unsaved)?;
         if charters.feed(feed).is_none_or(|named| named.key != signer.public()) {
             return Err(OpenError::NotInCharter { feed });
         }
@@ -87,10 +90,11 @@ impl Replica {
         let mut replica = Self::resume(ledger, charters, unsaved, signing)?;
         let Feeds { charters, heads, forks, clock, .. } = &mut replica.feeds;
         clock.is_resumed = is_resumed;
-        let unnamed_since = forks.restore_unnamed(ledger, (charters, heads), feed.member)?;
-        // Otherwise frequent takeovers would postpone `Seen` statements indefinitely.
-        if let Some(since) = unnamed_since.filter(|_| is_resumed) {
-            forks.start_seen_timer(since);
+        let unnamed = unnamed_feeds(ledger, charters, heads, feed.member)?;
+        if is_resumed {
+            forks.schedule.resume(unnamed);
+        } else {
+            forks.schedule.restart(unnamed);
         }
         replica.checked_charter = stored;
         replica.publisher.restore_pending(&replica.feeds);
@@ -211,17 +215,21 @@ impl Replica {
     }
 }
 
-/// Adds all charter versions in a ledger to the first.
-fn stored_charters(ledger: &dyn Ledger, first: Charters) -> Result<Charters, OpenError> {
-    let mut charters = first;
-    for signed in signed_charters(ledger, 0)? {
-        match charters.with("charter", &signed) {
-            Ok(Some(more)) => charters = more,
-            Ok(None) => {}
-            // A newer program has used this ledger.
-            Err(error @ BadCharter::Unreadable(_)) => return Err(error.into()),
-            Err(error) => return Err(corrupt_charter(&error).into()),
-        }
-    }
-    Ok(charters)
+/// Adds the versions in a ledger to `known`. Their signatures were verified when they were stored, so
+/// they are verified again only after a restore.
+///
+/// # Errors
+/// [`OpenError`].
+pub fn with_stored_charters(known: Charters, ledger: &dyn Ledger) -> Result<Charters, OpenError> {
+    let stored = signed_charters(ledger, 0)?;
+    let charters = if row::<RestoreRow>(ledger, MetaKey::Restore.bytes())?.is_some() {
+        known.with_all("charter", &stored)
+    } else {
+        known.with_stored("charter", &stored)
+    };
+    charters.map_err(|error| match error {
+        // A newer program has used this ledger.
+        BadCharter::Unreadable(_) => error.into(),
+        _ => corrupt_charter(&error).into(),
+    })
 }

@@ -10,7 +10,7 @@ use interlock_engine::replica::{
 };
 use interlock_record::{MemberId, Span};
 use interlock_trials::consortium::{Consortium, Shape};
-use interlock_wire::v1::{ClusterNode, ReportingStatus, SilentMember};
+use interlock_wire::v1::{Absence, ClusterNode, ReportingStatus, SilentMember};
 
 use super::*;
 use crate::metrics::review_backlog::ReviewBacklog;
@@ -50,6 +50,7 @@ fn leader() -> LeaderScrape {
         refused: vec![("BAD_SIGNATURE", 21)],
     };
     LeaderScrape {
+        absence: Absence { blocks_votes: true, ..Absence::default() },
         open_drafts: 0,
         unavailable_statements: 0,
         report: Arc::new(Report {
@@ -75,6 +76,7 @@ fn leader() -> LeaderScrape {
             loss: Some(LossRow::of_restore(0, 1)),
             unreadable_charter: None,
             missing_statements: 0,
+            pending_erasures: 0,
             clock: ClockStatus { ahead: Some(-1_500_000), ..ClockStatus::default() },
             clocks: vec![(member, ClockSample { ahead: 2_000, round_trip: Span::ZERO })],
         }),
@@ -219,6 +221,8 @@ fn values_and_labels_are_as_they_should_be() {
     let lines: BTreeSet<&str> = text.lines().collect();
     for line in [
         "interlock_records_total 5",
+        "interlock_absence_blocks{kind=\"VOTES\"} 1",
+        "interlock_absence_blocks{kind=\"ERASURES\"} 0",
         "interlock_statements_total 9",
         "interlock_store_bytes 1000",
         "interlock_refusals_total{reason=\"BAD_SIGNATURE\"} 21",

@@ -4,6 +4,7 @@
 //! to scan the store. `sharing.rs` counts held flags and unshared loans during the same scan. Other members'
 //! applications and running loans are never counted, because their issuers are confidential.
 
+mod former_members;
 mod monitor;
 mod sharing;
 mod summary;

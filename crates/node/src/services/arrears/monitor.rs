@@ -3,15 +3,16 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use interlock_engine::ledger::{LedgerError, Row};
+use interlock_engine::ledger::{Column, LedgerError, Row};
 use interlock_record::Time;
 use interlock_wire::{timestamp, v1};
 use tokio::sync::{Mutex, OwnedMutexGuard, watch};
 use tonic::Status;
 
 use super::super::{ReadContext, SubjectScan, read_for_stream};
-use super::ArrearsReader;
+use super::former_members::FlagsWithoutTrustee;
 use super::summary::Summary;
+use super::{ArrearsReader, ROWS_PER_STEP};
 
 /// How long a call waits for a scan.
 const MAX_WAIT: Duration = Duration::from_secs(3);
@@ -95,13 +96,23 @@ impl ArrearsMonitor {
     ) -> Result<(), Status> {
         let started = Instant::now();
         let status = tokio::select! {
-            status = scan_arrears(&context) => status?,
+            status = scan_store(&context) => status?,
             () = context.shutdown.begun() => return Ok(()),
         };
         let scan = FinishedScan { status, finished_at: context.now(), took: started.elapsed() };
         self.last.send_replace(Some(scan));
         Ok(())
     }
+}
+
+async fn scan_store(context: &ReadContext) -> Result<v1::ReportingStatus, Status> {
+    let mut status = scan_arrears(context).await?;
+    if let Some(flags) = FlagsWithoutTrustee::new(context) {
+        let scan = SubjectScan::new(&context.store, Column::Evidence, ROWS_PER_STEP);
+        status.flags_without_trustee =
+            add_rows(scan, flags, FlagsWithoutTrustee::add).await?.counts;
+    }
+    Ok(status)
 }
 
 async fn scan_arrears(context: &ReadContext) -> Result<v1::ReportingStatus, Status> {
@@ -118,11 +129,11 @@ async fn scan_arrears(context: &ReadContext) -> Result<v1::ReportingStatus, Stat
 }
 
 /// Adds all rows of a scan, a page at a time, so that other readers get their turn.
-async fn add_rows(
+async fn add_rows<T: Send + 'static>(
     mut scan: SubjectScan,
-    mut summary: Summary,
-    add: fn(&mut Summary, &Row) -> Result<(), LedgerError>,
-) -> Result<Summary, Status> {
+    mut summary: T,
+    add: fn(&mut T, &Row) -> Result<(), LedgerError>,
+) -> Result<T, Status> {
     let mut has_more = true;
     while has_more {
         (scan, summary, has_more) = read_for_stream(move || {

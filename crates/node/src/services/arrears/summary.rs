@@ -120,6 +120,7 @@ impl Summary {
             own_silence: own.pop(),
             repeated_flags: if loans.is_empty() { 0 } else { self.most_repeats() },
             sharing: Some(self.sharing),
+            ..Default::default()
         })
     }
 

@@ -41,7 +41,17 @@ impl GovernanceService {
         let open = mailbox.open_drafts(self.me, &charters, self.now());
         let gaps = mailbox.gaps(self.me, &charters, |node| self.links.exchanges_drafts(node));
         let ids = |members: &[MemberId]| members.iter().map(ToString::to_string).collect();
+        let overtaken = mailbox.overtaken_drafts(&charters, self.now());
+        let overtaken = overtaken.into_iter().map(|draft| v1::CharterDraft {
+            hash: draft.id().0.to_vec(),
+            version: draft.version,
+            document: draft.text.clone().into_bytes(),
+            proposer: self.me.to_string(),
+            own: true,
+            ..Default::default()
+        });
         Ok(v1::ListDraftsResponse {
+            overtaken_drafts: overtaken.collect(),
             drafts: open.into_iter().map(|it| listed(it, &caller)).collect(),
             members_needing_files: ids(&gaps.needing_files),
             unreachable_members: ids(&gaps.unreachable),

@@ -19,6 +19,11 @@ pub(super) fn charter_status(
         unresolved: charters.unresolved().into_iter().map(version).collect(),
         pending: charters.pending(now).iter().map(AsRef::as_ref).map(version).collect(),
         drafts: mailbox.open_drafts(me, charters, now).iter().map(summary).collect(),
+        overtaken_drafts: mailbox
+            .overtaken_drafts(charters, now)
+            .into_iter()
+            .map(version)
+            .collect(),
         members_with_unreadable_drafts: mailbox
             .members_with_unreadable_drafts(charters)
             .iter()

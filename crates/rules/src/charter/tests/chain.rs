@@ -1,5 +1,6 @@
 //! Which version follows which, who must have signed it, and what becomes of two that do.
 
+mod admissions;
 mod conflicts;
 
 use std::fmt::Write as _;
@@ -92,6 +93,18 @@ fn a_version_holds_with_a_quorum_of_both_versions_and_not_with_less() {
     let after = taken(&charters, &sign(document.clone(), "abd"));
     assert_eq!((after.newest().version, after.consortium()), (2, charters.consortium()));
     assert!(after.with("c.toml", &sign(document, "abcd")).expect("known").is_none());
+}
+
+#[test]
+fn a_cached_chain_is_used_only_if_all_its_versions_are_listed() {
+    let [second, rival] = [10, 11].map(|secs| sign(next(&charters(), secs, same), "abc"));
+    let cached = taken(&charters(), &second);
+    let known = |later: &[SignedCharter]| {
+        let first = Charter::clone(&cached.chain()[0]);
+        Charters::cached_or_first(Some(&cached), first, later).known().count()
+    };
+    assert_eq!(known(&[second, rival.clone()]), 2);
+    assert_eq!(known(&[rival]), 1);
 }
 
 #[test]

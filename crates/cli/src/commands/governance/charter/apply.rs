@@ -13,18 +13,21 @@ use tonic::Code;
 
 use super::diff::changes;
 use super::draft_name::DraftName;
-use super::late::Late;
+use super::late::{Late, late_option};
 use super::newer_rules::{NewerRules, Outdated, RulesSupport};
+use super::pepper_notice::warn_of_early_pepper;
 use super::signature_file::{read_signature, why_ignored};
 use super::signed_draft::SignedDraft;
 use super::voided::{VoidCheck, VoidReport, Voiding};
 use super::warnings::{
-    note_superseding, warn_if_cut_off, warn_of_competition, warn_of_discarded, warn_of_policy,
+    note_superseding, warn_if_cut_off, warn_of_competition, warn_of_departures, warn_of_discarded,
+    warn_of_policy,
 };
 use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
+use crate::manual::LEAVING;
 use crate::output::{Output, quoted};
 use crate::times::localised;
 use crate::view::{Render as _, short};
@@ -92,6 +95,9 @@ struct Applied {
     /// Whom it makes a member.
     #[serde(skip)]
     new_members: Vec<MemberId>,
+    /// For those who have yet to sign the file.
+    #[serde(skip)]
+    late_option: &'static str,
 }
 
 impl Apply {
@@ -120,6 +126,7 @@ impl Apply {
         };
         let VoidCheck { voided, is_refused, .. } = if advance == Some(Ok(())) {
             note_superseding(previous, &charter);
+            warn_of_departures(previous, &charter);
             warn_of_discarded(&chain.charters, &charter);
             self.confirm(&node, previous, &charter, &signed).await?
         } else {
@@ -155,6 +162,7 @@ impl Apply {
             file: self.draft,
             proposer,
             held_before,
+            late_option: late_option(None, &charter),
             new_members: charter.members.keys().copied().filter(is_new).collect(),
         })?;
         Ok(if holds { Exit::Done } else { Exit::No })
@@ -163,16 +171,14 @@ impl Apply {
     /// Checks the files before it connects, and then adds what the node has.
     async fn load(&self) -> anyhow::Result<(Client, Chain, SignedDraft)> {
         let name = DraftName::read(&self.draft)?;
-        if let DraftName::File(charter) = &name {
-            self.late.check(charter)?;
-        }
         let from_files = self.signatures.iter().map(|file| read_signature(file));
         let from_files = from_files.collect::<anyhow::Result<_>>()?;
         let node = self.node.connect().await?;
         let chain = Chain::fetch(&node).await?;
         let draft = SignedDraft::collect(&node, &chain, name, from_files).await?;
         if chain.version(draft.charter.id()).is_none() {
-            self.late.check(&draft.charter)?;
+            warn_of_early_pepper(Some(&chain.charters), &draft.charter, None, &self.node.option());
+            self.late.check(Some(previous(&chain, &draft.charter)?), &draft.charter)?;
         }
         Ok((node, chain, draft))
     }
@@ -303,8 +309,9 @@ impl Applied {
             return if joining.is_empty() { Ok(()) } else { write!(f, "\n\nnext:{joining}") };
         }
         if self.refused.as_deref() == Some(WOULD_VOID) {
-            return f.write_str(
-                "\n\nnext, one of:\n  to replace a key without losing records: interlock key rotate\n  to keep the records: stop writing to the feed, and propose the version again\n  to void them: apply it with --void-records",
+            return write!(
+                f,
+                "\n\nnext, one of:\n  to replace a key without losing records: interlock key rotate\n  to keep the records: stop writing to the feed, and propose the version again\n  to void them: apply it with --void-records\n  to remove a member without locking those who repay it: {LEAVING}",
             );
         }
         if self.signed.iter().all(Signers::suffice) {
@@ -321,7 +328,8 @@ impl Applied {
         let file = quoted(&self.file);
         write!(
             f,
-            "\n\nnext:\n  more of those who have not signed yet run:\n    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out ID.sig\n  then apply it again, with all signatures"
+            "\n\nnext:\n  more of those who have not signed yet run:\n    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out ID.sig{}\n  then apply it again, with all signatures",
+            self.late_option
         )
     }
 }

@@ -6,6 +6,7 @@ use interlock_record::{FeedId, MemberId};
 use toml_edit::{ArrayOfTables, DocumentMut, InlineTable, Item, Table, Value, value};
 
 use super::changes::Last;
+use super::hints::without_admission_hint;
 use super::member::{MemberLine, QuotaLine};
 use crate::exit::Failure;
 
@@ -20,7 +21,7 @@ pub(in crate::commands) struct NextDocument(DocumentMut);
 impl NextDocument {
     /// Begins with what `previous` says.
     pub(in crate::commands) fn after(previous: &Charter) -> anyhow::Result<Self> {
-        let mut this = Self(previous.text.parse()?);
+        let mut this = Self(without_admission_hint(previous).parse()?);
         let root = this.0.as_table_mut();
         root.remove("resolves");
         this.set("version", value(i64::from(previous.version) + 1));

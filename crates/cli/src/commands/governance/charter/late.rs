@@ -4,6 +4,7 @@ use clap::Args;
 use interlock_engine::charter::{Charter, NotASuccessor};
 use interlock_record::Time;
 
+use super::hints::claims_admission;
 use crate::clock::now;
 use crate::exit::{Failure, say};
 use crate::times::LocalTime;
@@ -12,15 +13,28 @@ use crate::times::LocalTime;
 #[derive(Debug, Clone, Copy, Args)]
 pub(super) struct Late {
     /// Proceed even though `effective_from` has passed: nodes then recompute all decisions made
-    /// since.
+    /// since. Not needed for an admission that changes no past decision.
     #[arg(long)]
     late: bool,
 }
 
 impl Late {
     /// Refuses a version whose time has come, unless that is meant.
-    pub(super) fn check(self, charter: &Charter) -> Result<(), Failure> {
-        self.check_at(charter.effective_from, now())
+    pub(super) fn check(self, previous: Option<&Charter>, draft: &Charter) -> Result<(), Failure> {
+        if self.late {
+            return Ok(());
+        }
+        if let Some(from) = missed_date(previous, draft) {
+            return Err(Failure::bad_input(format!(
+                "effective_from {from} has passed: nodes would revise what they have decided since. Propose the version again with a later time; or, if it must be this one, say --late. A version from --supersede needs --late to undo the measures of the policy that it corrects"
+            )));
+        }
+        if previous.is_none() && draft.effective_from < Some(now()) {
+            say(
+                "note: effective_from has passed, which is harmless if the draft only admits members, as its proposer says. Check that with `interlock charter diff`",
+            );
+        }
+        Ok(())
     }
 
     /// Refuses a version whose vote has outlasted the counter's old or new starting time.
@@ -39,40 +53,28 @@ impl Late {
             ))),
         }
     }
-
-    fn check_at(self, from: Option<Time>, now: Time) -> Result<(), Failure> {
-        match from.filter(|from| *from < now && !self.late) {
-            None => Ok(()),
-            Some(from) => Err(Failure::bad_input(format!(
-                "effective_from {} has passed: nodes would revise what they have decided since. Propose the version again with a later time; or, if it must be this one, say --late. A version from --supersede needs --late to undo the measures of the policy that it corrects",
-                LocalTime(from)
-            ))),
-        }
-    }
 }
 
-/// Warns those who publish or review a version whose effective date has passed.
-pub(super) fn warn_if_late(charter: &Charter) {
-    if let Some(from) = charter.effective_from.filter(|from| *from < now()) {
+/// Warns those who publish or review a version that needs `--late`.
+pub(super) fn warn_if_late(previous: &Charter, draft: &Charter) {
+    if let Some(from) = missed_date(Some(previous), draft) {
         say(&format!(
-            "warning: effective_from {} has passed, so `charter sign` and `charter apply` need --late",
-            LocalTime(from)
+            "warning: effective_from {from} has passed, so `charter sign` and `charter apply` need --late"
         ));
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+/// The `--late` option for a suggested command, with a leading space; empty if it is not needed.
+pub(super) fn late_option(previous: Option<&Charter>, draft: &Charter) -> &'static str {
+    if missed_date(previous, draft).is_some() { " --late" } else { "" }
+}
 
-    #[test]
-    fn a_version_is_late_from_the_instant_after_its_time_on() {
-        let at = |micros| Time::from_micros(micros).expect("in range");
-        let (strict, late) = (Late { late: false }, Late { late: true });
-        for (now, fine) in [(at(9), true), (at(10), true), (at(11), false)] {
-            assert_eq!(strict.check_at(Some(at(10)), now).is_ok(), fine, "at {now}");
-            assert!(late.check_at(Some(at(10)), now).is_ok());
-            assert!(strict.check_at(None, now).is_ok(), "the first version has no such time");
-        }
-    }
+/// The draft's date, if it has passed and matters. Without the previous version, its hint decides.
+fn missed_date(previous: Option<&Charter>, draft: &Charter) -> Option<LocalTime> {
+    let from = draft.effective_from?;
+    let is_late = match previous {
+        Some(previous) => draft.is_late(previous, now()),
+        None => from < now() && !claims_admission(draft),
+    };
+    is_late.then_some(LocalTime(from))
 }

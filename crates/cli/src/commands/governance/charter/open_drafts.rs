@@ -1,7 +1,6 @@
 //! The published drafts that a node knows, and the state of their votes.
 
 use std::fmt;
-use std::path::Path;
 
 use interlock_client::{Client, Error};
 use interlock_engine::charter::{Charter, Signers};
@@ -12,9 +11,10 @@ use serde::Serialize;
 use tonic::Code;
 
 use super::draft_name::HashPrefix;
-use crate::client::NodeArgs;
+use super::late::late_option;
+use super::signers::abridged;
 use crate::exit::{Exit, Failure, say};
-use crate::output::{printable, quoted};
+use crate::output::printable;
 use crate::table::Table;
 use crate::times::LocalTime;
 use crate::view::{or_dash, short, time};
@@ -25,6 +25,8 @@ pub(super) struct OpenDrafts {
     /// The node's own member.
     pub member: String,
     pub drafts: Vec<OpenDraft>,
+    /// This node's drafts that another version has overtaken.
+    pub overtaken_drafts: Vec<OpenDraft>,
     #[serde(flatten)]
     pub problems: DeliveryProblems,
 }
@@ -78,6 +80,7 @@ impl OpenDrafts {
         Ok(Some(Self {
             member: listed.member,
             drafts: listed.drafts.into_iter().map(OpenDraft::from).collect(),
+            overtaken_drafts: listed.overtaken_drafts.into_iter().map(OpenDraft::from).collect(),
             problems: DeliveryProblems {
                 members_needing_files: listed.members_needing_files,
                 unreachable_members: listed.unreachable_members,
@@ -95,6 +98,9 @@ impl OpenDrafts {
     pub(super) fn find(&self, prefix: &HashPrefix) -> Result<&OpenDraft, Failure> {
         let matching = || self.drafts.iter().filter(|it| prefix.matches(&it.hash));
         let draft = matching().min_by_key(|it| !it.own).ok_or_else(|| {
+            if let Some(draft) = self.overtaken_drafts.iter().find(|it| prefix.matches(&it.hash)) {
+                return Failure::bad_input(draft.overtaken_notice());
+            }
             Failure::bad_input(format!(
                 "no open draft has the hash {prefix}. {}",
                 self.why_absent()
@@ -107,6 +113,22 @@ impl OpenDrafts {
                 draft.hash, other.hash
             ))),
         }
+    }
+
+    fn table(&self) -> Table {
+        let mut table =
+            Table::new(&["DRAFT", "VERSION", "PROPOSER", "SIGNED BY", "STATE", "EXPIRES"]);
+        for draft in &self.drafts {
+            table.row([
+                short(&draft.hash),
+                draft.version.to_string(),
+                draft.proposer.clone(),
+                names(&draft.signers),
+                draft.state().to_owned(),
+                or_dash(draft.expires_at.as_ref()),
+            ]);
+        }
+        table
     }
 
     /// The possible reasons why a draft is not listed.
@@ -167,6 +189,14 @@ impl OpenDraft {
         self.signed.iter().all(Signers::suffice)
     }
 
+    fn overtaken_notice(&self) -> String {
+        let hash = short(&self.hash);
+        format!(
+            "your draft {hash} of version {} was overtaken by another version. Propose its changes again, or dismiss it with `interlock charter withdraw {hash}`",
+            self.version
+        )
+    }
+
     fn state(&self) -> &'static str {
         if self.has_quorum() {
             "ready to apply"
@@ -179,11 +209,14 @@ impl OpenDraft {
         }
     }
 
-    /// What this member does next, as indented lines. `node` comes from [`node_option`].
+    /// What this member does next, as indented lines. `node` is empty, or ` --node ADDRESS`.
     pub(super) fn next_step(&self, node: &str) -> String {
         let (hash, proposer) = (short(&self.hash), &self.proposer);
         match (self.has_quorum(), self.own) {
-            (true, true) => format!("  interlock charter apply {hash}{node}"),
+            (true, true) => {
+                let late = self.charter().map_or("", |draft| late_option(None, &draft));
+                format!("  interlock charter apply {hash}{late}{node}")
+            }
             (true, false) => format!("  {proposer} applies it"),
             (false, _) if self.awaits_signature => format!(
                 "  to sign it, save it for the machine with your governance key:\n    interlock charter review {hash} --out v{}.json{node}",
@@ -196,36 +229,21 @@ impl OpenDraft {
     }
 }
 
-/// The `--node` option for a suggested command, with a leading space; empty if it was not given.
-pub(super) fn node_option(arguments: &NodeArgs, node: &Client) -> String {
-    if !arguments.is_named() {
-        return String::new();
-    }
-    format!(" --node {}", quoted(Path::new(&node.address().to_string())))
-}
-
 fn names(members: &[String]) -> String {
-    if members.is_empty() { "nobody".to_owned() } else { printable(&members.join(", ")) }
+    if members.is_empty() { "nobody".to_owned() } else { printable(&abridged(members)) }
 }
 
 impl fmt::Display for OpenDrafts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.drafts.is_empty() {
-            return write!(f, "no open drafts{}", self.problems);
+            f.write_str("no open drafts")?;
+        } else {
+            write!(f, "{}", self.table())?;
         }
-        let mut table =
-            Table::new(&["DRAFT", "VERSION", "PROPOSER", "SIGNED BY", "STATE", "EXPIRES"]);
-        for draft in &self.drafts {
-            table.row([
-                short(&draft.hash),
-                draft.version.to_string(),
-                draft.proposer.clone(),
-                names(&draft.signers),
-                draft.state().to_owned(),
-                or_dash(draft.expires_at.as_ref()),
-            ]);
+        for draft in &self.overtaken_drafts {
+            write!(f, "\n{}", draft.overtaken_notice())?;
         }
-        write!(f, "{table}{}", self.problems)
+        write!(f, "{}", self.problems)
     }
 }
 
@@ -247,7 +265,7 @@ impl fmt::Display for DeliveryProblems {
             ),
         ] {
             if !members.is_empty() {
-                write!(f, "\n{problem}: {}", names(members))?;
+                write!(f, "\n{problem}: {}", printable(&members.join(", ")))?;
             }
         }
         Ok(())

@@ -16,8 +16,10 @@ use super::changes::{
 };
 use super::counter::CounterChanges;
 use super::edit::{NextDocument, inline, last_item, quota_item};
+use super::hints::with_hints;
 use super::member::MemberLine;
 use super::newer_rules::{NewerRules, Outdated, RulesSupport};
+use super::pepper_notice::{replaced_by, warn_of_early_pepper};
 use super::proposed::Proposed;
 use super::publish::publish;
 use super::schedule;
@@ -87,8 +89,8 @@ struct MemberChanges {
     /// Add a member, in the format of `charter init`.
     #[arg(long, value_name = "MEMBER")]
     add_member: Vec<MemberLine>,
-    /// Add a member from its `interlock join` request. Verify the fingerprint with that member.
-    #[arg(long, value_name = "FILE")]
+    /// Add members from their `interlock join` requests. Verify each fingerprint with its member.
+    #[arg(long, value_name = "FILE", num_args = 1..)]
     join: Vec<PathBuf>,
     /// Add a feed: MEMBER/FEED=KEY, optionally followed by ,quota=FLAGS/WINDOW.
     #[arg(long, value_name = "FEED")]
@@ -148,7 +150,7 @@ struct CommonChanges {
     /// `disputes_a_day` (counts); may be repeated.
     #[arg(long, value_name = "KEY=VALUE")]
     limit: Vec<LimitChange>,
-    /// A new pepper for the next epoch.
+    /// A new pepper for the next epoch. Add --effective-from +14d, so that all can install it.
     #[arg(long, value_name = "FILE")]
     pepper: Option<PathBuf>,
     /// How many groups must sign a new version.
@@ -190,20 +192,31 @@ impl Propose {
         self.members.apply(&mut next, &ends)?;
         self.common.apply(&known, &mut next)?;
         self.counter.apply(&known, issued_at, &mut next)?;
-        let text = next.text();
-        let charter = Charter::parse("the draft", &text).map_err(|error| {
+        let charter = Charter::parse("the draft", &next.text()).map_err(|error| {
             Failure::bad_input(format!("the version would be refused: {}", error.message))
         })?;
         charter.may_follow(&previous).map_err(|error| {
             Failure::bad_input(format!("the version would be refused: {error}"))
         })?;
+        let charters = match &known {
+            CharterFile::Chain(chain) => Some(&chain.charters),
+            CharterFile::Document(_) => None,
+        };
+        let replaced = charters.map_or(&previous, |it| replaced_by(it, &charter));
+        let charter = with_hints(charter, &previous, replaced)?;
         schedule::check_pepper(&known, &charter)?;
+        warn_of_early_pepper(
+            charters,
+            &charter,
+            self.common.pepper.as_deref(),
+            &self.node.option(),
+        );
         let ask = async || RulesSupport::ask(&self.node.connect().await?).await;
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
         newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
         let node = if self.publish { Some(self.node.connect().await?) } else { None };
         if let Some(file) = &self.out {
-            write_public(file, &text)?;
+            write_public(file, &charter.text)?;
         }
         self.warn(&known, &charter);
         let mut proposed = Proposed::new(&previous, &charter, newer_rules);

@@ -9,6 +9,7 @@ use interlock_record::MemberId;
 use serde::Serialize;
 
 use super::diff::{Change, changes};
+use super::late::late_option;
 use super::newer_rules::NewerRules;
 use super::publish::Publication;
 use super::signers::needed;
@@ -37,6 +38,11 @@ pub(super) struct Proposed {
     /// Who has to sign it, in words.
     #[serde(skip)]
     pub signers: String,
+    /// When to apply it, as a clause with a leading comma; empty if there is no deadline.
+    #[serde(skip)]
+    pub deadline: String,
+    #[serde(skip)]
+    pub late_option: &'static str,
 }
 
 impl Proposed {
@@ -57,6 +63,8 @@ impl Proposed {
             newer_rules,
             published: None,
             signers: needed(previous, draft),
+            deadline: deadline(previous, draft),
+            late_option: late_option(Some(previous), draft),
         }
     }
 
@@ -67,25 +75,29 @@ impl Proposed {
         writeln!(f, "\nnext:\n  {} sign it. Each starts at its own node with:", self.signers)?;
         writeln!(f, "    interlock charter review {hash} --out v{version}.json")?;
         let node = &published.node_option;
-        match self.effective_from.filter(|from| from.0 >= now()) {
-            Some(from) => write!(
-                f,
-                "  then apply it at this node, before {from}:\n    interlock charter apply {hash}{node}"
-            ),
-            None => write!(
-                f,
-                "  then apply it at this node:\n    interlock charter apply {hash} --late{node}"
-            ),
-        }
+        writeln!(f, "  then apply it at this node{}:", self.deadline)?;
+        write!(f, "    interlock charter apply {hash}{}{node}", self.late_option)
     }
 }
 
-/// Says how to get the draft in a file signed and applied. `node` is empty, or ` --node ADDRESS`.
+fn deadline(previous: &Charter, draft: &Charter) -> String {
+    match draft.effective_from.filter(|from| *from >= now()).map(LocalTime) {
+        Some(from) if draft.pepper_epoch > previous.pepper_epoch => {
+            format!(", in time for every lender to install the pepper before {from}")
+        }
+        Some(from) if !draft.only_admits_members(previous) => format!(", before {from}"),
+        _ => String::new(),
+    }
+}
+
+/// Says how to get the draft in a file signed and applied. `late` and `node` are empty, or those
+/// options with a leading space.
 pub(in crate::commands) fn file_steps(
     f: &mut fmt::Formatter<'_>,
     file: &str,
     version: u32,
     signers: &str,
+    late: &str,
     node: &str,
 ) -> fmt::Result {
     let signature = format!("ID.v{version}.sig");
@@ -94,10 +106,10 @@ pub(in crate::commands) fn file_steps(
     writeln!(f, "  or send them the file. Each reads it, and runs:")?;
     writeln!(
         f,
-        "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out {signature}"
+        "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out {signature}{late}"
     )?;
     writeln!(f, "  then apply it, with one --signature for each:")?;
-    write!(f, "    interlock charter apply {file} --signature {signature}{node}")
+    write!(f, "    interlock charter apply {file} --signature {signature}{late}{node}")
 }
 
 impl fmt::Display for Proposed {
@@ -123,7 +135,9 @@ impl fmt::Display for Proposed {
         )?;
         match (&self.published, &self.file) {
             (Some(published), _) => self.voting_steps(f, published),
-            (None, Some(file)) => file_steps(f, &quoted(file), self.version, &self.signers, ""),
+            (None, Some(file)) => {
+                file_steps(f, &quoted(file), self.version, &self.signers, self.late_option, "")
+            }
             (None, None) => Ok(()),
         }
     }

@@ -11,7 +11,8 @@ use serde::Serialize;
 use super::draft_check::check_draft;
 use super::late::warn_if_late;
 use super::newer_rules::{NewerRules, Outdated, RulesSupport};
-use super::open_drafts::{DeliveryProblems, OpenDrafts, node_option};
+use super::open_drafts::{DeliveryProblems, OpenDrafts};
+use super::pepper_notice::warn_of_early_pepper;
 use super::proposed::Proposed;
 use super::schedule::{check_pepper, warn_if_distant};
 use super::signers::must_sign_beside;
@@ -58,6 +59,7 @@ impl Publish {
         let node = self.node.connect().await?;
         let chain = Chain::fetch(&node).await?;
         check_draft(&chain, &draft)?;
+        warn_of_early_pepper(Some(&chain.charters), &draft, None, &self.node.option());
         let known = CharterFile::Chain(chain);
         check_pepper(&known, &draft)?;
         let previous = known.newest();
@@ -83,7 +85,7 @@ pub(super) async fn publish(
     let open = OpenDrafts::fetch(node).await?;
     let request = v1::PublishDraftRequest { document: draft.text.clone().into_bytes() };
     let changed = node.call(&request).await?.changed;
-    warn_if_late(draft);
+    warn_if_late(previous, draft);
     for rival in open.drafts.iter().filter(|it| it.document != draft.text) {
         say(&format!(
             "note: draft {} from {} competes with this one. Only one of them can be applied",
@@ -98,5 +100,5 @@ pub(super) async fn publish(
             ));
         }
     }
-    Ok(Publication { changed, problems: open.problems, node_option: node_option(arguments, node) })
+    Ok(Publication { changed, problems: open.problems, node_option: arguments.option() })
 }

@@ -14,15 +14,17 @@ use super::diff::{Change, changes};
 use super::draft_check::check_draft;
 use super::draft_effect;
 use super::draft_name::DraftName;
-use super::late::warn_if_late;
+use super::late::{late_option, warn_if_late};
 use super::member::MemberLine;
 use super::newer_rules::{NewerRules, RulesSupport};
-use super::open_drafts::{DeliveryProblems, OpenDraft, OpenDrafts, node_option};
+use super::open_drafts::{DeliveryProblems, OpenDraft, OpenDrafts};
+use super::pepper_notice::warn_of_early_pepper;
 use super::schedule::warn_if_distant;
 use super::signature_file::with_swapped_line_endings;
 use super::warnings::{warn_of_policy, warn_of_signed_rivals};
 use crate::chain::Chain;
 use crate::client::NodeArgs;
+use crate::clock::now;
 use crate::commands::operator::JoinRequest;
 use crate::draft_file::DraftFile;
 use crate::exit::{Exit, say};
@@ -91,7 +93,8 @@ impl Review {
         let chain = Chain::fetch(&node).await?;
         check_draft(&chain, &draft)?;
         warn_if_distant(&draft);
-        warn_if_late(&draft);
+        warn_if_late(chain.charters.newest(), &draft);
+        warn_of_early_pepper(Some(&chain.charters), &draft, None, "");
         // Saved first, so that a slow or failed evaluation cannot hold up an urgent change.
         self.save(&draft, &chain)?;
         let review = if let Some(open) = &open {
@@ -107,7 +110,8 @@ impl Review {
         let ask = async || RulesSupport::ask(&node).await;
         let consortium = Some(chain.charters.consortium());
         let newer_rules = NewerRules::of(previous, &draft, consortium, ask).await;
-        let option = node_option(&self.node, &node);
+        let option = self.node.option();
+        let late = self.late_option_for_signer(previous, &draft);
         output.result(&ReviewedDraft {
             version: draft.version,
             hash: draft.id().to_string(),
@@ -124,8 +128,10 @@ impl Review {
             problems: &open.problems,
             file: self.out.as_ref(),
             next_step: match published {
-                Some(published) => self.voting_step(published, &open.member, &option),
-                None => unpublished_step(&quoted(self.out.as_ref().unwrap_or(argument)), &option),
+                Some(published) => self.voting_step(published, &open.member, late, &option),
+                None => {
+                    unpublished_step(&quoted(self.out.as_ref().unwrap_or(argument)), late, &option)
+                }
             },
         })?;
         Ok(Exit::Done)
@@ -135,7 +141,7 @@ impl Review {
         let node = self.node.connect().await?;
         let open = OpenDrafts::fetch(&node).await?;
         output.result(&open)?;
-        let option = node_option(&self.node, &node);
+        let option = self.node.option();
         match &open.drafts[..] {
             _ if output.is_json() => {}
             [] => {}
@@ -158,7 +164,15 @@ impl Review {
         write_public(file, &text)
     }
 
-    fn voting_step(&self, draft: &OpenDraft, member: &str, node: &str) -> String {
+    fn late_option_for_signer(&self, previous: &Charter, draft: &Charter) -> &'static str {
+        // A plain file is for an older release, which needs the option even for an admission.
+        if self.plain && draft.effective_from < Some(now()) {
+            return " --late";
+        }
+        late_option(self.out.is_some().then_some(previous), draft)
+    }
+
+    fn voting_step(&self, draft: &OpenDraft, member: &str, late: &str, node: &str) -> String {
         let Some(file) = &self.out else { return draft.next_step(node) };
         let (who, member) = if self.plain {
             ("send the file to each member that needs it, which runs", "ID")
@@ -167,15 +181,15 @@ impl Review {
         };
         let signature = format!("{member}.v{}.sig", draft.version);
         format!(
-            "  {who}:\n    interlock charter sign {} --member {member} --key GOVERNANCE.KEY --out {signature}\n  then bring the signature here:\n    interlock charter vote {signature}{node}",
+            "  {who}:\n    interlock charter sign {} --member {member} --key GOVERNANCE.KEY --out {signature}{late}\n  then bring the signature here:\n    interlock charter vote {signature}{node}",
             quoted(file)
         )
     }
 }
 
-fn unpublished_step(file: &str, node: &str) -> String {
+fn unpublished_step(file: &str, late: &str, node: &str) -> String {
     format!(
-        "  if it is your draft, send it to the members:\n    interlock charter publish {file}{node}\n  if you received it as a file and agree, sign it, and return the signature:\n    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out ID.sig"
+        "  if it is your draft, send it to the members:\n    interlock charter publish {file}{node}\n  if you received it as a file and agree, sign it, and return the signature:\n    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out ID.sig{late}"
     )
 }
 

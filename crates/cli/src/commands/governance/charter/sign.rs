@@ -11,7 +11,8 @@ use serde::Serialize;
 
 use super::diff::{Change, changes};
 use super::draft_check::check_draft;
-use super::late::Late;
+use super::late::{Late, late_option};
+use super::pepper_notice::warn_of_early_pepper;
 use super::schedule::warn_if_distant;
 use super::signature_file::why_ignored;
 use super::warnings::warn_of_policy;
@@ -68,6 +69,8 @@ struct Signed {
     /// The version's document.
     #[serde(skip)]
     document: PathBuf,
+    #[serde(skip)]
+    late_option: &'static str,
 }
 
 /// What a draft changes, according to the chain that was saved with it.
@@ -93,7 +96,10 @@ impl Sign {
             )
             .into());
         }
-        self.late.check(&charter)?;
+        warn_of_early_pepper(chain.as_ref().map(|it| &it.charters), &charter, None, "");
+        let previous = chain.as_ref().and_then(|it| it.version(charter.previous?));
+        self.late.check(previous, &charter)?;
+        let late_option = late_option(previous, &charter);
         warn_if_distant(&charter);
         warn_of_policy(&charter);
         let key = SigningKey::from_seed(*read_secret(&self.key)?);
@@ -116,6 +122,7 @@ impl Sign {
             named: named == Some(key.public()),
             verified,
             document: self.file,
+            late_option,
         })?;
         Ok(Exit::Done)
     }
@@ -145,7 +152,7 @@ fn verify(
 
 impl fmt::Display for Signed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { file, member, role, version, hash, document, .. } = self;
+        let Self { file, member, role, version, hash, document, late_option, .. } = self;
         if let Some(VerifiedChanges { consortium, changes }) = &self.verified {
             writeln!(f, "verified the earlier versions of consortium {consortium}")?;
             writeln!(
@@ -171,6 +178,9 @@ impl fmt::Display for Signed {
         writeln!(f, "  to vote for a published draft, run this at your node:")?;
         writeln!(f, "    interlock charter vote {file}")?;
         writeln!(f, "  for a draft that came as a file, send the signature to whoever runs:")?;
-        write!(f, "    interlock charter apply {document} --signature {file} --signature OTHER.sig")
+        write!(
+            f,
+            "    interlock charter apply {document} --signature {file} --signature OTHER.sig{late_option}"
+        )
     }
 }

@@ -1,5 +1,6 @@
 //! Who has to sign a charter version: a quorum of the groups of the version before it, and one of its own.
 
+use std::borrow::Borrow;
 use std::collections::BTreeSet;
 
 use interlock_engine::charter::Charter;
@@ -11,6 +12,20 @@ use super::member::MemberLine;
 use crate::clock::now;
 use crate::exit::Failure;
 use crate::output::counted;
+use crate::screen;
+
+/// The longest list of members or groups that a terminal shows in full.
+const MAX_NAMES: usize = 10;
+
+/// A list of members or groups. Other programs always get all of it.
+pub(super) fn abridged(names: &[impl Borrow<str>]) -> String {
+    match names {
+        [first, rest @ ..] if names.len() > MAX_NAMES && screen::is_for_people() => {
+            format!("{} and {} others", Borrow::<str>::borrow(first), rest.len())
+        }
+        _ => names.join(", "),
+    }
+}
 
 /// The groups that can sign for a version: one of their members has a governance key.
 fn able(charter: &Charter) -> BTreeSet<&str> {
@@ -22,7 +37,7 @@ fn able(charter: &Charter) -> BTreeSet<&str> {
 pub(in crate::commands) fn needed(previous: &Charter, next: &Charter) -> String {
     let of = |charter: &Charter| {
         let groups: Vec<&str> = able(charter).into_iter().collect();
-        (counted(charter.quorum, "group"), groups.join(", "))
+        (counted(charter.quorum, "group"), abridged(&groups))
     };
     let (before, own) = (of(previous), of(next));
     if before == own {

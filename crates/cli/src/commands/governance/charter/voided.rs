@@ -168,7 +168,7 @@ impl fmt::Display for Effect {
             write!(
                 f,
                 "\nthe repayment of {at_least}{} and {} is lost\n\
-                 to restore voided repayments, the member or its trustee withdraws what `interlock charter voided --repaid {feed}` lists",
+                 to restore voided repayments, withdraw what `interlock charter voided --repaid {feed}` lists, in another feed of that member. A removed or suspended member cannot sign, so it needs a trustee (charter propose --trustee)",
                 counted(self.repaid_flags, "flag"),
                 counted(self.repaid_loans, "running loan"),
             )?;

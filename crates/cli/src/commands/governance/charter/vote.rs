@@ -12,7 +12,8 @@ use interlock_record::MemberId;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::open_drafts::{OpenDraft, OpenDrafts, node_option};
+use super::open_drafts::{OpenDraft, OpenDrafts};
+use super::pepper_notice::warn_of_early_pepper;
 use super::signature_file::{DIFFERENT_LINE_ENDINGS, read_signature, with_swapped_line_endings};
 use super::warnings::warn_of_signed_rivals;
 use crate::chain::Chain;
@@ -72,6 +73,9 @@ impl Vote {
             .with_context(|| self.signature.display().to_string())?;
         let signed_rivals = signed_rivals(&node, &open, draft, signature.member).await?;
         warn_of_signed_rivals(signature.member.as_str(), &signed_rivals);
+        if let Ok(charter) = draft.charter() {
+            warn_of_early_pepper(None, &charter, None, "");
+        }
         let unchecked_members = open.problems.warn_of_unseen_drafts();
         if !signed_rivals.is_empty() || !unchecked_members.is_empty() {
             self.consent.ask(format!("{} will receive the signature.", draft.proposer)).await?;
@@ -85,7 +89,7 @@ impl Vote {
         let after = OpenDrafts::fetch(&node).await.context("the vote is stored")?;
         let is_same = |it: &&OpenDraft| it.hash == draft.hash && it.proposer == draft.proposer;
         let latest = after.drafts.iter().find(is_same);
-        let option = node_option(&self.node, &node);
+        let option = self.node.option();
         let next_step = match latest {
             Some(draft) if lacks_new_key(draft, &signature) => format!(
                 "  unless it has done so, {} also signs with its new governance key, and votes again",

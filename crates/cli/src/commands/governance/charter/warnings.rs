@@ -1,15 +1,17 @@
 //! Warnings for those who draft, sign or apply a version. They go to standard error.
 
 use interlock_client::Client;
-use interlock_engine::charter::{Charter, Charters, SUPERSEDE_RULES};
+use interlock_engine::charter::{Charter, Charters, SUPERSEDE_RULES, Status};
 use interlock_record::{MemberId, Time};
 
 use super::counter::note_counter;
 use super::diff::changes;
 use super::open_drafts::OpenDrafts;
 use super::schedule::scheduled;
+use super::signers::abridged;
 use crate::chain::CharterFile;
 use crate::exit::say;
+use crate::manual::LEAVING;
 use crate::times::LocalTime;
 use crate::view::{or_dash, short};
 
@@ -18,6 +20,7 @@ pub(super) fn warn_of_other_versions(known: &CharterFile, next: &Charter) {
     note_superseding(known.newest(), next);
     warn_of_interim_policies(known, next);
     note_counter(known.newest(), next);
+    warn_of_departures(known.newest(), next);
     if let CharterFile::Chain(chain) = known {
         note_brought_forward(&chain.charters, next);
         warn_of_discarded(&chain.charters, next);
@@ -66,11 +69,22 @@ pub(in crate::commands) fn warn_founders(charter: &Charter) {
     }
 }
 
-/// Says what becomes of the statements of a member that is removed or suspended.
+/// Warns of each former member for which `next` leaves nobody to report repayments.
+pub(super) fn warn_of_departures(previous: &Charter, next: &Charter) {
+    for (&member, state) in &next.members {
+        if state.status != Status::Active
+            && previous.has_active_feed(member)
+            && !next.has_active_feed(member)
+        {
+            say(&format!(
+                "warning: the flags of {member} go on counting, and nobody can report their repayment. Unless {member} recalled them before this version was proposed, it needs a trustee: see {LEAVING}"
+            ));
+        }
+    }
+}
+
+/// Says what becomes of the last statements of a member that is removed or suspended.
 pub(super) fn note_departure(member: MemberId) {
-    say(&format!(
-        "note: the flags of {member} go on counting until they expire or are withdrawn. Have {member} recall them before you propose this, or appoint a --trustee"
-    ));
     say(&format!(
         "note: repayments that {member} reports from now on will be void. Once this version is applied, have {member} run `interlock charter voided`, because its last records may reach no other node"
     ));
@@ -176,7 +190,7 @@ pub(super) async fn warn_of_competition(node: &Client, next: &Charter) {
     if !open.problems.unreachable_members.is_empty() {
         say(&format!(
             "warning: this node cannot reach {}. If another version is applied there, this one will conflict with it",
-            open.problems.unreachable_members.join(", ")
+            abridged(&open.problems.unreachable_members)
         ));
     }
 }

@@ -40,7 +40,8 @@ struct Withdrawn<'a> {
 impl Withdraw {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        let open = OpenDrafts::fetch(&node).await?;
+        let mut open = OpenDrafts::fetch(&node).await?;
+        open.drafts.append(&mut open.overtaken_drafts);
         let draft = open.find(&self.draft)?;
         if !draft.own {
             return Err(Failure::bad_input(format!(

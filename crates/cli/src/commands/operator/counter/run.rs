@@ -3,6 +3,7 @@
 use anyhow::Context as _;
 use clap::Args;
 use interlock_counter::Counter;
+use interlock_engine::charter::BadCharter;
 use interlock_node::StartFailureKind;
 use interlock_node::runtime::service_manager;
 
@@ -31,6 +32,7 @@ impl Run {
         let runtime = tokio::runtime::Runtime::new().context("cannot start the runtime")?;
         runtime.block_on(self.serve()).map_err(|error| match StartFailureKind::of(&error) {
             Some(StartFailureKind::Lasting) => bad_input(&error),
+            _ if error.is::<BadCharter>() => bad_input(&error.context("cannot read the charter")),
             _ => error,
         })?;
         Ok(Exit::Done)
@@ -38,7 +40,8 @@ impl Run {
 
     async fn serve(self) -> anyhow::Result<()> {
         let signals = stop_signal().context("cannot wait for signals")?;
-        let (config, options) = self.counter.open()?;
+        let config = self.counter.load()?;
+        let options = config.options_to_start().map_err(|error| bad_input(&error))?;
         let public_key = options.signer.public();
         let mut counter = Counter::start(options, &config.listen).await?;
         let monitor = counter.monitor(config.metrics.as_ref()).await?;

@@ -1,6 +1,5 @@
 //! Whether notices tell borrowers how to reach this member.
 
-use interlock_client::Client;
 use interlock_engine::charter::BORROWER_CONTACT_RULES;
 use interlock_i18n::msg;
 
@@ -9,15 +8,10 @@ use super::site::Site;
 use crate::chain::Chain;
 use crate::output::quoted;
 
-pub(super) async fn check(
-    node: &Client,
-    site: &Site<'_>,
-    findings: &mut Vec<Finding>,
-) -> anyhow::Result<()> {
+pub(super) fn check(chain: &Chain, site: &Site<'_>, findings: &mut Vec<Finding>) {
     if site.config.borrower_contact.is_some() {
-        return Ok(());
+        return;
     }
-    let chain = Chain::fetch(node).await?;
     let (charter, member) = (chain.charters.newest(), site.config.member);
     if charter.members.get(&member).is_some_and(|member| member.borrower_contact.is_none()) {
         let propose = (charter.rules >= BORROWER_CONTACT_RULES).then(|| {
@@ -30,5 +24,4 @@ pub(super) async fn check(
             msg!(doctor_no_borrower_contact_fix, config = quoted(site.path), propose),
         ));
     }
-    Ok(())
 }

@@ -1,6 +1,5 @@
 //! How a node shares applications and loans, and whether its counter works.
 
-use interlock_client::Client;
 use interlock_i18n::msg;
 use interlock_wire::v1;
 
@@ -37,12 +36,12 @@ pub(super) fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
     }
 }
 
-pub(super) async fn check_running(
-    node: &Client,
+pub(super) fn check_running(
+    chain: &Chain,
     site: &Site<'_>,
     status: &v1::GetStatusResponse,
     findings: &mut Vec<Finding>,
-) -> anyhow::Result<()> {
+) {
     let Some(counter) = &status.counter else {
         let (what, why) = (msg!(doctor_feeds), msg!(doctor_feeds_why));
         findings.push(if site.config.counter.is_some() && status.configured_counter.is_none() {
@@ -55,7 +54,7 @@ pub(super) async fn check_running(
                 msg!(doctor_feeds_fix, see = see(manual::COUNTER_IN_CHARTER)),
             )
         });
-        return Ok(());
+        return;
     };
     let (what, why) = (msg!(doctor_counter_private), msg!(doctor_counter_private_why));
     findings.push(Finding::note("ACTIVITY", what, why, msg!(doctor_counter_private_fix)));
@@ -78,7 +77,7 @@ pub(super) async fn check_running(
         }
         findings.extend(recovery(counter));
         findings.extend(gaps(counter));
-    } else if !Chain::fetch(node).await?.charters.policy_at(now()).has_case_disputes() {
+    } else if !chain.charters.policy_at(now()).has_case_disputes() {
         findings.push(old_policy());
     } else if !site.config.local.simulated {
         let (what, why) =
@@ -86,7 +85,6 @@ pub(super) async fn check_running(
         let finding = Finding::wrong("COUNTER", what, why, see(manual::COUNTER_UNUSABLE));
         findings.push(finding.saying(&counter.problem));
     }
-    Ok(())
 }
 
 /// A warning, while the counter recovers from a loss.

@@ -1,6 +1,5 @@
 //! Whether the charter, the other members and the counter's instances agree with this node.
 
-use interlock_client::Client;
 use interlock_engine::charter::CounterTerms;
 use interlock_i18n::{Message, msg};
 use interlock_wire::v1;
@@ -12,16 +11,13 @@ use crate::clock::now;
 use crate::manual;
 use crate::times::LocalTime;
 
-pub(super) async fn check(
-    node: &Client,
+pub(super) fn check(
+    chain: &Chain,
     site: &Site<'_>,
     status: &v1::GetStatusResponse,
     findings: &mut Vec<Finding>,
 ) {
-    // The token may not be allowed to read the charter.
-    if let Ok(chain) = Chain::fetch(node).await {
-        findings.extend(compare_with_charter(chain.charters.counter(), status));
-    }
+    findings.extend(compare_with_charter(chain.charters.counter(), status));
     if status.awaits_activity_move {
         let (what, why) = (msg!(doctor_activity_unmoved), msg!(doctor_counts_partial_why));
         let fix = Message::verbatim(site.ask("activity switch"));

@@ -40,6 +40,8 @@ pub(in crate::commands::operator) struct Finding {
     pub state: State,
     /// Whether the check could not be run.
     pub is_skipped: bool,
+    /// Whether another finding summarises this one, so that only JSON lists it.
+    pub is_summarised: bool,
     what: Message,
     /// What the node, the system or a library says of it.
     detail: Option<String>,
@@ -69,6 +71,7 @@ impl Finding {
             check,
             state: State::Good,
             is_skipped: false,
+            is_summarised: false,
             what,
             detail: None,
             translation: None,

@@ -25,6 +25,7 @@ const MIN_REPEATS_PERCENT: u64 = 25;
 /// Also returns what the same scan has found about held flags and unshared loans.
 pub(super) async fn check(
     node: &Client,
+    chain: &Chain,
     site: &Site<'_>,
     status: &v1::GetStatusResponse,
     findings: &mut Vec<Finding>,
@@ -41,10 +42,12 @@ pub(super) async fn check(
         Some(reporting) => {
             findings.extend(stale_loans(site, reporting).or_else(|| own_silence(reporting)));
             findings.extend(reporting.silent_members.iter().filter_map(silent_member));
+            let former = reporting.flags_without_trustee.iter();
+            findings.extend(former.map(|(member, count)| no_trustee(member, *count)));
         }
         None => findings.push(unfinished_scan()),
     }
-    let cap = LoanSettings::max_renewal(Chain::fetch(node).await?.charters.policy_at(now()));
+    let cap = LoanSettings::max_renewal(chain.charters.policy_at(now()));
     let repeats = reporting.as_ref().map_or(0, |it| it.repeated_flags);
     findings.extend(match site.config.loans.renew_every {
         Some(interval) => (interval > cap).then(|| renewal_capped(site, interval, cap)),
@@ -100,6 +103,15 @@ fn silent_member(silent: &v1::SilentMember) -> Option<Finding> {
         msg!(doctor_member_silent_why, count = silent.unpaid_flags),
         msg!(doctor_member_silent_fix, see = see(manual::SILENT_MEMBER)),
     ))
+}
+
+fn no_trustee(member: &str, count: u64) -> Finding {
+    Finding::warning(
+        "NO_TRUSTEE",
+        msg!(doctor_no_trustee, member, count),
+        msg!(doctor_no_trustee_why),
+        msg!(doctor_no_trustee_fix, see = see(manual::MEMBERS_THAT_LEAVE)),
+    )
 }
 
 fn suggest_renewal(site: &Site<'_>, repeats: u64, quota: u64, cap: Span) -> Option<Finding> {

@@ -3,6 +3,7 @@
 mod access;
 mod backup;
 mod callers;
+mod charter_limits;
 mod clock;
 mod cluster;
 mod contact;
@@ -41,6 +42,7 @@ use self::finding::{Finding, State};
 use self::site::Site;
 use self::users::Users;
 use super::membership::node_of;
+use crate::chain::Chain;
 use crate::exit::{Exit, Failure, say};
 use crate::language;
 use crate::output::{Output, quoted};
@@ -83,6 +85,9 @@ impl Doctor {
         let (mut findings, readiness) = examine(&self.config).await?;
         if self.production {
             production::check(&self.config, &mut findings).await?;
+        }
+        if !output.is_json() {
+            findings.retain(|finding| !finding.is_summarised);
         }
         print(&findings, readiness, self.lang, output)
     }
@@ -172,11 +177,13 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     } else if !status.api_is_open {
         findings.push(Finding::skipped("TOKEN", msg!(doctor_tokens_skipped)));
     }
-    counter_setup::check(&node, &site, &status, &mut findings).await;
-    counter::check_running(&node, &site, &status, &mut findings).await?;
-    contact::check(&node, &site, &mut findings).await?;
-    let sharing = loans::check(&node, &site, &status, &mut findings).await?;
-    protection::check(&node, &site, &status, sharing.as_ref(), &mut findings).await;
+    let chain = Chain::fetch(&node).await?;
+    charter_limits::check(&chain.signed, &mut findings);
+    counter_setup::check(&chain, &site, &status, &mut findings);
+    counter::check_running(&chain, &site, &status, &mut findings);
+    contact::check(&chain, &site, &mut findings);
+    let sharing = loans::check(&node, &chain, &site, &status, &mut findings).await?;
+    protection::check(&chain, &site, &status, sharing.as_ref(), &mut findings);
     if !status.stepped_clock {
         findings.extend(backup::check(&node, &site).await);
     }

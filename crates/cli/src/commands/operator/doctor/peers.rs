@@ -1,6 +1,7 @@
 //! Whom the node reaches, and who reaches it.
 
-use interlock_i18n::msg;
+use interlock_client::view::{AbsenceView, MAX_NAMED_MEMBERS};
+use interlock_i18n::{Message, msg};
 use interlock_wire::v1;
 
 use super::finding::{Finding, see};
@@ -27,8 +28,14 @@ pub(super) fn check(
         findings.extend(one_way.map(|peer| not_heard(&peer.member)));
     }
     check_callbacks(&members, findings);
-    let apart = members.iter().filter(|peer| !peer.dialled);
-    findings.extend(apart.map(|peer| not_connected(peer)));
+    let absence = status.absence.clone().map(AbsenceView::from);
+    let absent = absence.as_ref().map_or(&[][..], |it| &it.members);
+    for peer in members.iter().filter(|peer| !peer.dialled) {
+        let mut finding = not_connected(peer);
+        finding.is_summarised = absent.len() > MAX_NAMED_MEMBERS && absent.contains(&peer.member);
+        findings.push(finding);
+    }
+    findings.extend(absence.and_then(|it| absent_members(site, &it)));
     if members.iter().all(|peer| peer.dialled && peer.heard) {
         findings.push(Finding::good("PEERS", msg!(doctor_peers_connected, count)));
     }
@@ -40,6 +47,20 @@ pub(super) fn check(
             msg!(doctor_peers_newer_why),
             see(manual::UPGRADE),
         ));
+    }
+}
+
+fn absent_members(site: &Site<'_>, absence: &AbsenceView) -> Option<Finding> {
+    const CHECK: &str = "ABSENT_MEMBERS";
+    let what = absence.summary(str::to_owned)?;
+    let why = Message::list(absence.consequences(), Message::verbatim("\n"))?;
+    let command = site.ask("node peers");
+    let fix = msg!(doctor_absent_fix, command, see = see(manual::ABSENT_MEMBERS));
+    // A few absent members already have a warning each.
+    if absence.blocks_anything() || absence.members.len() > MAX_NAMED_MEMBERS {
+        Some(Finding::warning(CHECK, what, why, fix))
+    } else {
+        Some(Finding::note(CHECK, what, why, fix))
     }
 }
 

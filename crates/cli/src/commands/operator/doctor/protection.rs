@@ -1,6 +1,5 @@
 //! Whether a healthy node also protects its lender. None of these findings changes the exit code.
 
-use interlock_client::Client;
 use interlock_engine::charter::{Charter, ProtectionGap};
 use interlock_i18n::msg;
 use interlock_wire::v1;
@@ -12,14 +11,14 @@ use crate::clock::now;
 use crate::manual;
 
 /// `sharing` is the result of the node's scan, if it has one.
-pub(super) async fn check(
-    node: &Client,
+pub(super) fn check(
+    chain: &Chain,
     site: &Site<'_>,
     status: &v1::GetStatusResponse,
     sharing: Option<&v1::SharingStatus>,
     findings: &mut Vec<Finding>,
 ) {
-    findings.push(stacking(node).await);
+    findings.push(stacking(chain));
     if status.counter.is_some() && site.config.counter.is_some() {
         findings.push(unshared_loans(sharing));
     }
@@ -35,11 +34,8 @@ pub(super) async fn check(
     }
 }
 
-async fn stacking(node: &Client) -> Finding {
+fn stacking(chain: &Chain) -> Finding {
     const CHECK: &str = "STACKING";
-    let Ok(chain) = Chain::fetch(node).await else {
-        return Finding::skipped(CHECK, msg!(protection_stacking_skipped));
-    };
     // A change of the members applies at once, and a new policy only from its effective date.
     let mut charter = Charter::clone(chain.charters.newest());
     charter.policy.clone_from(chain.charters.policy_at(now()));

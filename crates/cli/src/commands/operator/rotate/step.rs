@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Serialize;
 
+use crate::clock::now;
 use crate::commands::governance::charter::file_steps;
 use crate::output::{printable, quoted};
 use crate::times::LocalTime;
@@ -130,6 +131,8 @@ impl fmt::Display for Draft {
                 "after {from}, sign and apply it with --late; it changes no past decision"
             )?;
         }
-        file_steps(f, &file, *version, signers, &format!(" --node {node}"))
+        let late =
+            if self.effective_from.is_some_and(|from| from.0 < now()) { " --late" } else { "" };
+        file_steps(f, &file, *version, signers, late, &format!(" --node {node}"))
     }
 }

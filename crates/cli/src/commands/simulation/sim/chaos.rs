@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::run::{Stopped, progress};
 use super::source::cores;
 use super::trials::Rows;
-use crate::exit::Exit;
+use crate::exit::{Exit, Failure};
 use crate::output::{Output, counted};
 use crate::table::Table;
 use crate::version::COMMIT;
@@ -64,6 +64,9 @@ struct ShapeArgs {
     /// Number of members.
     #[arg(long, default_value_t = TrialShape::USUAL.members, value_name = "N", value_parser = clap::value_parser!(u32).range(4..=1_000))]
     members: u32,
+    /// Number of members that are offline at a time, in turn.
+    #[arg(long, default_value_t = TrialShape::USUAL.absent, value_name = "N")]
+    absent: u32,
     /// Simulated duration, including the quiet minutes at the end.
     #[arg(long, default_value_t = TrialShape::USUAL.lasts, value_name = "DURATION")]
     lasts: Span,
@@ -77,8 +80,8 @@ struct ShapeArgs {
 
 impl ShapeArgs {
     const fn shape(&self) -> TrialShape {
-        let Self { members, lasts, faults, statements } = *self;
-        TrialShape { members, lasts, faults, statements }
+        let Self { members, absent, lasts, faults, statements } = *self;
+        TrialShape { members, absent, lasts, faults, statements }
     }
 }
 
@@ -106,6 +109,9 @@ struct Report {
 impl Chaos {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let shape = self.shape.shape();
+        if shape.absent >= shape.members {
+            return Err(Failure::bad_input("--absent must be less than --members").into());
+        }
         if let Some(seed) = self.seed {
             return self.one(&Trial { shape, seed }, output);
         }
@@ -231,6 +237,7 @@ impl ShapeArgs {
         let mut command = format!("interlock sim chaos --seed {seed}");
         for (name, value, default) in [
             ("members", self.members.to_string(), usual.members.to_string()),
+            ("absent", self.absent.to_string(), usual.absent.to_string()),
             ("lasts", self.lasts.to_string(), usual.lasts.to_string()),
             ("faults", self.faults.to_string(), usual.faults.to_string()),
             ("statements", self.statements.to_string(), usual.statements.to_string()),

@@ -23,6 +23,8 @@ const ROWS_FORMAT: TextFormat =
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Make {
     members: u32,
+    #[serde(default)]
+    absent: u32,
     lasts: String,
     faults: u32,
     statements: u32,
@@ -45,8 +47,8 @@ impl Rows {
     /// # Errors
     /// Where it has other trials, or cannot be written.
     pub(super) fn open(out: &Path, shape: TrialShape, from: u64) -> anyhow::Result<Self> {
-        let TrialShape { members, lasts, faults, statements } = shape;
-        let make = Make { members, lasts: lasts.to_string(), faults, statements, from };
+        let TrialShape { members, absent, lasts, faults, statements } = shape;
+        let make = Make { members, absent, lasts: lasts.to_string(), faults, statements, from };
         fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
         let (manifest, path) = (out.join(MANIFEST), out.join(ROWS));
         let names: Vec<String> = State::ALL.iter().map(|state| column(*state)).collect();
@@ -124,7 +126,7 @@ mod tests {
             let lasts = interlock_record::Span::from_secs(600);
             Rows::open(
                 directory.path(),
-                TrialShape { members: 5, lasts, faults: 1, statements: 1 },
+                TrialShape { members: 5, absent: 0, lasts, faults: 1, statements: 1 },
                 1,
             )
         };

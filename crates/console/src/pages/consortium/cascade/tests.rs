@@ -130,3 +130,19 @@ fn memory_is_bounded_and_labels_are_stable() {
     let labels: Vec<u64> = journal.0.latest(2).iter().map(|lane| lane.label).collect();
     assert_eq!(labels, [2, 1]);
 }
+
+#[test]
+fn the_receipts_of_a_hundred_members_do_not_displace_the_flag_and_the_lock() {
+    let mut journal = Journal::new();
+    journal.flag("acme");
+    journal.add(JournalEventView::Announced(change(Nothing, Lock, &["acme"])));
+    journal.add(JournalEventView::Effective(change(Nothing, Lock, &[])));
+    for member in 0..100 {
+        journal.accept(StatementKind::Receipt, &format!("m{member}"), Some("p"));
+    }
+    assert!(journal.steps().starts_with("Flag, LOCK, Receipt"));
+    let lane = journal.0.latest(1).remove(0);
+    assert!(!lane.is_partial);
+    assert_eq!(lane.steps.len(), MAX_STEPS);
+    assert_eq!(lane.steps[2..].iter().map(|step| step.count).sum::<usize>(), 100);
+}

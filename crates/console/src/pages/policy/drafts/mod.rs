@@ -23,6 +23,8 @@ pub(super) struct Drafts {
     /// Why drafts exist, or may exist, that are not listed.
     pub problem: Option<Message>,
     unreachable: Option<Message>,
+    /// A notice for each of this member's overtaken drafts.
+    pub overtaken: Vec<Message>,
 }
 
 pub(super) struct DraftSummary {
@@ -44,6 +46,7 @@ impl Drafts {
             .map(|members| msg!(ui_drafts_unreadable, members));
         Self {
             summaries: listed.drafts.iter().map(|draft| DraftSummary::new(staff, draft)).collect(),
+            overtaken: listed.overtaken_drafts.iter().map(overtaken_notice).collect(),
             problem: failure.or(unreadable),
             unreachable: unreachable_members(staff, &listed),
         }
@@ -66,6 +69,11 @@ impl DraftSummary {
 pub(super) fn failure_notice(error: &Error) -> Option<Message> {
     (error.code() != Some(Code::Unimplemented))
         .then(|| msg!(ui_drafts_unavailable, why = problem::describe(error)))
+}
+
+fn overtaken_notice(draft: &v1::CharterDraft) -> Message {
+    let reference = words::record_reference(&hex(&draft.hash));
+    msg!(ui_draft_overtaken, reference, version = draft.version)
 }
 
 fn unreachable_members(staff: &Staff, listed: &v1::ListDraftsResponse) -> Option<Message> {

@@ -76,6 +76,7 @@ pub(crate) async fn show(
             .map(|members| msg!(ui_draft_need_files, members)),
         unreachable_members(&staff, &listed),
     ];
+    let late = if next.is_late(base, staff.source.as_of) { " --late" } else { "" };
     let page = DraftPage {
         summary: DraftSummary::new(&staff, draft),
         dates: msg!(ui_draft_dates, from, until),
@@ -86,7 +87,7 @@ pub(crate) async fn show(
         effect,
         quorums: quorums(&staff, &draft.quorums),
         signature_notes: signature_notes.into_iter().flatten().collect(),
-        commands: stage::commands(draft, &staff.source.member),
+        commands: stage::commands(draft, &staff.source.member, late),
         hash,
     };
     Ok(staff.page(Section::Policy, &page.summary.title, &page))
@@ -120,7 +121,9 @@ pub(super) fn cautions(base: &Charter, next: &Charter, now: Time, locale: &Local
         pending.map(|at| msg!(ui_draft_follows, version = base.version, date = locale.time(at)))
     };
     let cautions = [
-        (next.effective_from < Some(now)).then(|| msg!(ui_draft_late)),
+        next.is_late(base, now).then(|| msg!(ui_draft_late)),
+        (next.pepper_epoch > base.pepper_epoch && next.is_too_soon_for_pepper(now))
+            .then(|| msg!(ui_draft_early_pepper)),
         schedule,
         (!next.resolves.is_empty()).then(|| msg!(ui_draft_resolves)),
         (next.rules > base.rules).then(|| msg!(ui_draft_newer_rules, rules = next.rules)),

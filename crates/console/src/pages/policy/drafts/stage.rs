@@ -48,8 +48,12 @@ impl Stage {
     }
 }
 
-/// The commands that `member` can run next, each with its explanation.
-pub(super) fn commands(draft: &v1::CharterDraft, member: &str) -> Vec<(Message, String)> {
+/// The commands that `member` can run next, each with its explanation. `late` is empty, or ` --late`.
+pub(super) fn commands(
+    draft: &v1::CharterDraft,
+    member: &str,
+    late: &str,
+) -> Vec<(Message, String)> {
     let (hash, version) = (hex(&draft.hash), draft.version);
     // These commands overwrite no file, and rival drafts have the same version.
     let name = format!("v{version}-{}", words::record_reference(&hash));
@@ -58,11 +62,13 @@ pub(super) fn commands(draft: &v1::CharterDraft, member: &str) -> Vec<(Message, 
             (msg!(ui_draft_step_save), format!("review {hash} --out {name}.json")),
             (
                 msg!(ui_draft_step_sign),
-                format!("sign {name}.json --member {member} --key governance.key --out {name}.sig"),
+                format!(
+                    "sign {name}.json --member {member} --key governance.key --out {name}.sig{late}"
+                ),
             ),
             (msg!(ui_draft_step_vote), format!("vote {name}.sig")),
         ],
-        Stage::ReadyToApply => vec![(msg!(ui_draft_step_apply), format!("apply {hash}"))],
+        Stage::ReadyToApply => vec![(msg!(ui_draft_step_apply), format!("apply {hash}{late}"))],
         Stage::SendingSignature | Stage::AwaitsOthers | Stage::AwaitsProposer => Vec::new(),
     };
     if draft.own {

@@ -57,7 +57,11 @@ fn the_next_commands_follow_from_the_signatures() {
         (v1::CharterDraft { own: true, ..draft([1, 1]) }, Stage::ReadyToApply, "apply withdraw"),
         (draft([1, 1]), Stage::AwaitsProposer, ""),
     ] {
-        let commands = stage::commands(&draft, "acme");
+        let commands = stage::commands(&draft, "acme", " --late");
+        for (_, command) in &commands {
+            let takes_late = command.contains(" sign ") || command.contains(" apply ");
+            assert_eq!(command.ends_with(" --late"), takes_late, "{command}");
+        }
         let got: Vec<_> = commands.iter().filter_map(|it| it.1.split(' ').nth(2)).collect();
         assert_eq!((Stage::of(&draft), got.join(" ").as_str()), (expected, verbs));
     }
@@ -106,6 +110,11 @@ fn cautions_name_what_the_changes_do_not_show() {
         next.effective_from = Some(day(from));
         assert_eq!(review::cautions(&base, &next, day(now), &locale), expected);
     }
+    let mut rotation = next.clone();
+    rotation.pepper_epoch += 1;
+    rotation.effective_from = Some(day(8));
+    assert!(review::cautions(&base, &rotation, day(6), &locale).is_empty());
+    assert_eq!(review::cautions(&base, &rotation, day(7), &locale), [msg!(ui_draft_early_pepper)]);
     (next.effective_from, next.rules, next.resolves) = (Some(day(7)), 4, [base.id()].into());
     assert_eq!(
         review::cautions(&base, &next, day(6), &locale),

@@ -20,6 +20,7 @@ use crate::replica::evidence::index::{
 };
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::{note_expiry, update_erased};
+use crate::replica::replication::forks::Urgency;
 use crate::replica::replication::recalls::begin_recall;
 use crate::replica::step::journal::{JournalEvent, LogPlace};
 use crate::replica::step::work::Work;
@@ -64,7 +65,7 @@ impl Feeds {
         let several_feeds = member.is_some_and(|member| member.feeds.len() > 1)
             && !mutated(Mutant::LateFlagNotRecalled);
         let after_recalls = several_feeds || sequence < self.heads.sequence(feed);
-        let mut kinds = Vec::with_capacity(indices.len());
+        let mut urgency = Urgency::Never;
         let statements = record.statements(rules);
         let statements: Vec<_> =
             statements.filter(|(index, ..)| indices.binary_search(index).is_ok()).collect();
@@ -123,7 +124,7 @@ impl Feeds {
                 self.erasures.request_check();
             }
             let kind = statement.kind();
-            kinds.push(kind);
+            urgency = urgency.max(Urgency::of(&statement));
             if matches!(statement, Statement::Activity(_)) {
                 // Who applied where is the members' own business: the journal does not tell.
                 continue;
@@ -132,7 +133,7 @@ impl Feeds {
             work.events.push(JournalEvent::Statement { kind, id, subject, feed, sequence, place });
         }
         if feed.member != self.own.member {
-            self.forks.note_unnamed(feed, &kinds, work.now);
+            self.forks.schedule.note(feed, urgency, work.now);
         }
         Ok(())
     }

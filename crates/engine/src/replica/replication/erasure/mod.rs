@@ -66,6 +66,10 @@ impl Erasures {
         Ok(Self { pending, check_due: true, ..Self::default() })
     }
 
+    pub(crate) fn pending_count(&self) -> usize {
+        self.pending.ids().len()
+    }
+
     /// Whether further ticks have work to do, even if nothing else happens.
     pub(crate) fn is_busy(&self) -> bool {
         let is_checking = self.check_due || self.next_checked.is_some();

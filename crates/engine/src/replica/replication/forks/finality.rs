@@ -3,42 +3,29 @@
 
 mod line_cache;
 
-use interlock_record::MAX_LIST;
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{
-    FeedId, FeedNumber, MemberId, RecordId, Seen, SeenHead, Span, Statement, Time,
-};
+use interlock_record::{FeedId, FeedNumber, MemberId, RecordId, SeenHead, Statement};
 use line_cache::CachedLine;
 
 use crate::charter::Charters;
 use crate::finality::{NamedHeights, last_counted, needed, witnesses};
 use crate::ledger::rows::{SeenMark, SeenRow, StoredRow};
 use crate::ledger::{Column, Draft, Ledger, LedgerError, feed_key, feed_of_key, seen_key};
-use crate::replica::replication::forks::unnamed::unnamed_feeds;
 use crate::replica::replication::forks::{FeedBranches, Forks, RecordRef};
 use crate::replica::step::heads::{Heads, on_line, record_at};
-use crate::replica::step::interface::HeadClaim;
 use crate::replica::step::work::Work;
 
-/// How often a node publishes the heads that it has, if any have changed.
-pub const SEEN_EVERY: Span = Span::from_secs(60);
 /// Of the heads of one feed that another feed has named, only the latest so many count.
 pub const MAX_HEADS_NAMED: u64 = 16;
-/// The most `Seen` statements that are published at once.
-const MAX_SEEN_STATEMENTS: usize = 64;
 
-/// Up to where feeds are final, and which heads this node has yet to name itself.
+/// Up to where feeds are final.
 #[derive(Debug, Default)]
 pub(crate) struct Finality {
     /// The height up to which each feed's line is final.
     heights: BTreeMap<FeedId, u64>,
     /// The named heads of feeds without forks, so that one more head costs no reading.
     line_cache: BTreeMap<FeedId, CachedLine>,
-    /// Feeds of other members with new records that this node has not named yet.
-    unnamed: BTreeSet<FeedId>,
-    /// Since when there is such a feed.
-    unnamed_since: Option<Time>,
     /// Records that members have named before they arrived here.
     awaited: BTreeMap<FeedId, BTreeSet<u64>>,
     /// Whether a feed became final further up since erasures were last checked.
@@ -196,54 +183,6 @@ impl Forks {
     /// Whether a member has named this record before it arrived here.
     pub(crate) fn was_awaited(&self, feed: FeedId, sequence: u64) -> bool {
         self.finality.awaited.get(&feed).is_some_and(|awaited| awaited.contains(&sequence))
-    }
-
-    /// A record of another member was accepted: this node should name it, unless it has nothing but
-    /// `Seen` statements.
-    pub(crate) fn note_unnamed(&mut self, feed: FeedId, kinds: &[&'static str], now: Time) {
-        if kinds.iter().any(|kind| *kind != "seen") {
-            self.finality.unnamed.insert(feed);
-            self.finality.unnamed_since.get_or_insert(now);
-        }
-    }
-
-    /// Finds the heads that `member` had yet to name when it stopped. Returns since when.
-    pub(crate) fn restore_unnamed(
-        &mut self,
-        ledger: &dyn Ledger,
-        (charters, heads): (&Charters, &Heads),
-        member: MemberId,
-    ) -> Result<Option<Time>, LedgerError> {
-        let unnamed = unnamed_feeds(ledger, charters, heads, member)?;
-        self.finality.unnamed.extend(unnamed.iter().map(|(feed, _)| *feed));
-        Ok(unnamed.iter().map(|(_, time)| *time).min())
-    }
-
-    /// Starts the wait for the next `Seen` statements, unless it has begun or nothing is unnamed.
-    pub(crate) fn start_seen_timer(&mut self, since: Time) {
-        if !self.finality.unnamed.is_empty() {
-            self.finality.unnamed_since.get_or_insert(since);
-        }
-    }
-
-    /// Whether this node should publish `Seen` statements now.
-    pub(crate) fn is_seen_due(&self, now: Time, every: Span) -> bool {
-        self.finality.unnamed_since.is_some_and(|since| now >= since.plus(every))
-    }
-
-    /// The `Seen` statements for the feeds that changed since the last ones.
-    pub(crate) fn take_seen(&mut self, heads: &Heads) -> Vec<Statement> {
-        self.finality.unnamed_since = None;
-        let unnamed = std::mem::take(&mut self.finality.unnamed).into_iter();
-        let claims = heads.claims(unnamed.filter(|feed| self.void_from(*feed).is_none()));
-        let seen: Vec<SeenHead> = claims
-            .into_iter()
-            .map(|HeadClaim { feed, sequence, id }| SeenHead { feed, sequence, id })
-            .collect();
-        seen.chunks(MAX_LIST)
-            .take(MAX_SEEN_STATEMENTS)
-            .map(|heads| Statement::Seen(Seen { heads: heads.to_vec() }))
-            .collect()
     }
 
     /// Re-reads all heads that a feed has named, after fewer of them count than before. Returns the

@@ -14,17 +14,21 @@ mod finality;
 mod fork_points;
 mod lineage;
 mod links;
+mod schedule;
 mod unnamed;
 mod wanted;
 
 pub(crate) use branches::FeedBranches;
 pub(crate) use finality::SeenOrder;
-pub use finality::{MAX_HEADS_NAMED, SEEN_EVERY, final_heights};
+pub use finality::{MAX_HEADS_NAMED, final_heights};
 pub use fork_points::MAX_FORKS_PER_FEED;
 pub(crate) use fork_points::{ForkPoint, ForkPoints};
 pub use lineage::BranchReader;
 pub(crate) use lineage::{branch_record, head_at};
 pub(crate) use links::{Lineage, RecordRef};
+pub(crate) use schedule::Urgency;
+pub use schedule::{SEEN_EVERY, default_seen_every};
+pub(crate) use unnamed::unnamed_feeds;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,6 +39,7 @@ use crate::charter::Charters;
 use crate::ledger::{Draft, Ledger, LedgerError};
 use crate::replica::replication::forks::finality::Finality;
 use crate::replica::replication::forks::links::Links;
+use crate::replica::replication::forks::schedule::SeenSchedule;
 use crate::replica::replication::forks::wanted::WantedRecords;
 use crate::replica::step::heads::{Heads, on_line};
 
@@ -61,6 +66,8 @@ pub(crate) struct Forks {
     pub awaited: Option<(FeedId, RecordRef)>,
     /// Up to where feeds are final.
     finality: Finality,
+    /// What this node has yet to acknowledge.
+    pub schedule: SeenSchedule,
 }
 
 /// Whether forks are resolved. Off while a restored ledger is rebuilt: not all `Seen` statements

@@ -13,7 +13,7 @@ const MAX_RECORDS_READ: u64 = 8;
 
 /// The feeds of other members with records that `member` should name and has not, each with the
 /// time of the first such record.
-pub(super) fn unnamed_feeds(
+pub(crate) fn unnamed_feeds(
     ledger: &dyn Ledger,
     charters: &Charters,
     heads: &Heads,

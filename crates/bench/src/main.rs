@@ -26,6 +26,7 @@ mod join;
 mod load;
 mod loans;
 mod lookup;
+mod members;
 mod own_node;
 mod peers;
 mod population;
@@ -87,6 +88,8 @@ enum Bench {
     Heal(heal::Heal),
     /// A new member joins a consortium with years of history.
     Join(join::Join),
+    /// A large consortium: absent members, cost per node, acknowledgements and charter versions.
+    Members(members::Members),
     /// From starting a node until it answers.
     Start(start::Start),
     /// Flags raised by callers at the same time.
@@ -133,6 +136,7 @@ async fn main() -> anyhow::Result<()> {
         Bench::Size(bench) => bench.run().await?,
         Bench::Heal(bench) => bench.run(schedule).await?,
         Bench::Join(bench) => bench.run(schedule).await?,
+        Bench::Members(bench) => Box::pin(bench.run()).await?,
         Bench::Start(bench) => bench.run(schedule).await?,
         Bench::Raise(bench) => bench.run(schedule).await?,
         Bench::Loans(bench) => bench.run(schedule).await?,

@@ -1,20 +1,25 @@
 //! What status and `doctor` say about members that are absent or have left.
 
-use interlock_wire::v1::Severity;
+use interlock_wire::v1::{Absence, Severity};
 
 use crate::calls::{flag, tag};
 use crate::consortium::{Consortium, run};
 use crate::doctoring::{doctor, found};
 use crate::eventually;
 use crate::governed::{SEEN_SOON, all_at, said, word};
+use crate::program::terminal::{terminal, typing};
 
 #[tokio::test]
-async fn many_absent_members_are_one_warning_but_json_lists_each() {
+async fn many_absent_members_are_one_warning_but_programs_get_each() {
     let members = ["acme", "bolt", "cato", "dune", "echo", "fern", "gale"];
     let consortium = Consortium::start(&members, 2).await;
     let acme = &consortium.nodes[0];
-    let report = run(&["doctor", "--config", word(&acme.path("node.toml")), "--lang", "en"]);
-    assert!(!report.contains("cannot reach"), "{report}");
+    let config = acme.path("node.toml");
+    let command = ["doctor", "--config", word(&config), "--lang", "en"];
+    let shown = typing(terminal(&command), "").stdout;
+    assert!(shown.contains("5 of 6") && !shown.contains("cannot reach"), "{shown}");
+    let report = run(&command);
+    assert_eq!(report.matches("cannot reach").count(), 5, "{report}");
     for text in [report, run(&["node", "status", "--node", &acme.api()])] {
         for expected in [
             "5 of 6 other members are absent: cato, dune, echo and 2 more members",
@@ -73,7 +78,12 @@ async fn a_removed_member_with_live_flags_is_named_until_it_has_a_trustee() {
         found(&doctor(acme).1, "NO_TRUSTEE")["what"],
         "cato is no longer active and has no trustee, but 1 of its flags still counts"
     );
+    consortium.nodes[2].start();
+    let [acme, _, cato] = &consortium.nodes[..] else { unreachable!("three members") };
+    cato.answers().await;
+    all_at(&[cato], 2).await;
     assert!(acme.status().await.absence.expect("a single node reports it").members.is_empty());
+    assert_eq!(cato.status().await.absence, Some(Absence::default()));
 
     consortium.amend(acme, &["--trustee", &format!("cato/2=bolt:{key}")], &["acme", "bolt"]);
     all_at(&[acme], 3).await;

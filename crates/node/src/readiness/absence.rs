@@ -19,6 +19,10 @@ pub(crate) fn absence(charter: &Charter, own: FeedId, report: &Report) -> v1::Ab
 }
 
 fn of_peers(charter: &Charter, own: FeedId, peers: &[PeerView]) -> v1::Absence {
+    // The others refuse a retired feed, so its node cannot tell who is running.
+    if charter.feed(own).is_none_or(|feed| feed.last.is_some()) {
+        return v1::Absence::default();
+    }
     let expected = || peers.iter().filter(|peer| !peer.has_left);
     let absent: BTreeSet<_> =
         expected().filter(|peer| !peer.dialled && !peer.heard).map(|peer| peer.member).collect();

@@ -40,7 +40,7 @@ pub(in crate::commands::operator) struct Finding {
     pub state: State,
     /// Whether the check could not be run.
     pub is_skipped: bool,
-    /// Whether another finding summarises this one, so that only JSON lists it.
+    /// Whether another finding summarises this one, so that a terminal omits it.
     pub is_summarised: bool,
     what: Message,
     /// What the node, the system or a library says of it.

@@ -46,6 +46,7 @@ use crate::chain::Chain;
 use crate::exit::{Exit, Failure, say};
 use crate::language;
 use crate::output::{Output, quoted};
+use crate::screen;
 use crate::service;
 
 /// Diagnose a node: what is wrong, why it matters, and how to fix it.
@@ -86,7 +87,7 @@ impl Doctor {
         if self.production {
             production::check(&self.config, &mut findings).await?;
         }
-        if !output.is_json() {
+        if screen::is_for_people() && !output.is_json() {
             findings.retain(|finding| !finding.is_summarised);
         }
         print(&findings, readiness, self.lang, output)

@@ -32,7 +32,9 @@ pub(super) fn check(
     let absent = absence.as_ref().map_or(&[][..], |it| &it.members);
     for peer in members.iter().filter(|peer| !peer.dialled) {
         let mut finding = not_connected(peer);
-        finding.is_summarised = absent.len() > MAX_NAMED_MEMBERS && absent.contains(&peer.member);
+        finding.is_summarised = absent.len() > MAX_NAMED_MEMBERS
+            && absent.contains(&peer.member)
+            && (is_silent(peer) || peer.last_error.is_empty());
         findings.push(finding);
     }
     findings.extend(absence.and_then(|it| absent_members(site, &it)));
@@ -103,17 +105,21 @@ fn unreachable(site: &Site<'_>) -> Finding {
     Finding::wrong("REACHABLE", msg!(doctor_unreachable), msg!(doctor_unreachable_why), fix)
 }
 
+/// Whether nothing answers at the peer's address, as opposed to a refusal or a wrong key.
+fn is_silent(peer: &v1::Peer) -> bool {
+    match &peer.last_error_diagnostic {
+        Some(cause) => cause.code() == v1::DiagnosticCode::PeerUnreachable,
+        // Released nodes send no diagnostic.
+        None => matches!(peer.last_error.split(':').next(), Some("UNREACHABLE" | "BAD_ADDRESS")),
+    }
+}
+
 fn not_connected(peer: &v1::Peer) -> Finding {
     let (member, address) = (&peer.member, &peer.address);
     let host_and_port = address.rsplit_once(':').map(|(host, port)| {
         format!("nc -vz {} {}", word(host.trim_matches(['[', ']'])), word(port))
     });
-    let is_silent = match &peer.last_error_diagnostic {
-        Some(cause) => cause.code() == v1::DiagnosticCode::PeerUnreachable,
-        // Released nodes send no diagnostic.
-        None => matches!(peer.last_error.split(':').next(), Some("UNREACHABLE" | "BAD_ADDRESS")),
-    };
-    let fix = match host_and_port.filter(|_| is_silent) {
+    let fix = match host_and_port.filter(|_| is_silent(peer)) {
         Some(test) => msg!(doctor_peer_unreachable_fix, command = test, member),
         None => see(manual::NOT_CONNECTED),
     };

@@ -392,7 +392,11 @@ impl Writer {
         let real =
             i64::try_from(real.as_micros()).ok().and_then(Span::from_micros).unwrap_or(Span::MAX);
         let shown = clock.since(std::mem::replace(&mut self.last_clock, clock));
+        let absent = self.replica.awaited_members().len();
         self.replica.note_elapsed(if self.clock.is_compared() { real } else { real.max(shown) });
+        if absent > 0 && self.replica.awaited_members().is_empty() {
+            tracing::warn!(absent, "signing no longer waits for the absent members");
+        }
     }
 
     /// Finds the caller that waits for an effect. A divided write is answered after its last part.

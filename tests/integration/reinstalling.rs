@@ -152,6 +152,11 @@ async fn half_of_the_others_are_enough_after_a_restart_a_rollback_and_a_lost_dis
     step(&nodes[0], "2026-03-01T00:05:00Z").await.expect("the clock is stepped");
     waits_for(&nodes[0], DiagnosticCode::AwaitingAllMembers, &["dune", "echo"]).await;
     signs_at(nodes, "2026-03-01T00:10:30Z", 4).await;
+    eventually("the node logs the end of its wait", async || {
+        let log = nodes[0].log();
+        log.contains("no longer waits for the absent members").then_some(()).ok_or(log)
+    })
+    .await;
     assert!(!nodes[0].path("last-signed.unconfirmed").exists());
 }
 

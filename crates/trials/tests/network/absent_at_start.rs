@@ -34,6 +34,14 @@ fn answer(lone: &mut Lone, members: impl IntoIterator<Item = u32>) {
     lone.step(lone.now, members.into_iter().map(member).map(knows_nothing).collect());
 }
 
+fn names_later_charter(number: u32) -> Input {
+    let mut answer = knows_nothing(member(number));
+    if let Input::Frontier { charters, .. } = &mut answer {
+        *charters = Some(CharterClaim { version: 2, known: Digest([7; 32]) });
+    }
+    answer
+}
+
 /// Lets time pass, and returns why the replica does not sign then.
 fn after(lone: &mut Lone, seconds: u32) -> String {
     lone.tick(lone.now.plus(secs(seconds)));
@@ -120,15 +128,22 @@ fn the_forecast_of_a_blocked_restart_is_what_happens() {
 fn an_answer_that_names_a_later_charter_counts_once_that_has_arrived() {
     for (memory, wait) in WAITS {
         let (mut lone, _) = started(5, 1, memory);
-        let mut ahead = knows_nothing(member(2));
-        if let Input::Frontier { charters, .. } = &mut ahead {
-            *charters = Some(CharterClaim { version: 2, known: Digest([7; 32]) });
-        }
-        lone.step(lone.now, vec![knows_nothing(member(1)), ahead]);
+        lone.step(lone.now, vec![knows_nothing(member(1)), names_later_charter(2)]);
         assert_ne!(after(&mut lone, DAY), "");
         amend(&mut lone, |text| text);
         signs_after(&mut lone, wait);
     }
+}
+
+#[test]
+fn a_finished_wait_is_not_enough_once_an_answer_names_a_later_charter() {
+    let (mut lone, _) = started(5, 1, Memory::Kept);
+    answer(&mut lone, 1..=2);
+    signs_after(&mut lone, 10);
+    lone.step(lone.now, vec![names_later_charter(2)]);
+    assert_ne!(after(&mut lone, DAY), "");
+    amend(&mut lone, |text| text);
+    assert_eq!(after(&mut lone, 0), "");
 }
 
 #[test]

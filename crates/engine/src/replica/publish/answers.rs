@@ -70,7 +70,7 @@ impl Tally {
 
     /// Whether a holder of every final record has answered: more than half of the other groups have
     /// such a record, so any half includes one.
-    pub(super) fn has_half(&self) -> bool {
-        self.short_of_half == Some(0)
+    pub(super) const fn has_half(&self) -> bool {
+        matches!(self.short_of_half, Some(0))
     }
 }

@@ -247,8 +247,9 @@ impl SigningGate {
         self.is_unconfirmed && (feeds.heads.sequence(self.feed) > 0 || self.awaited().is_some())
     }
 
+    /// Answers can stop counting during or after the wait, when they name a later charter.
     const fn has_waited(&self, wait: Span) -> bool {
-        self.waited_micros >= wait.micros()
+        self.tally.has_half() && self.waited_micros >= wait.micros()
     }
 
     pub(crate) const fn awaits_quorum(&self) -> bool {

@@ -57,12 +57,7 @@ pub(super) async fn run(nodes: &[Node]) -> anyhow::Result<Vec<Row>> {
 
     let records = running[1].status().await?.records;
     let begun = Instant::now();
-    let mut starts = Vec::new();
-    for node in stopped {
-        starts.push(SystemTime::now());
-        node.start()?;
-        mesh::wait_for(node, "answer", async || Ok(node.status().await.is_ok())).await?;
-    }
+    let starts = mesh::launch(stopped).await?;
     mesh::have_records(stopped, records).await?;
     let all_caught_up = begun.elapsed();
     let mut caught_up = Vec::new();

@@ -70,9 +70,7 @@ async fn bytes_per_round(
     let mut records = 0;
     let mut bytes = 0.0;
     for round in 1..=ROUNDS {
-        for node in &nodes {
-            mesh::raise(node, Borrower::next().flag()).await?;
-        }
+        mesh::for_each(&nodes, async |it| mesh::raise(it, Borrower::next().flag()).await).await?;
         records += members as u64;
         mesh::have_records(&nodes, records).await?;
         at = at.plus(every);

@@ -282,7 +282,7 @@ fn the_hourly_pass_reads_only_the_loans_in_default() {
     let mut batch = loan_batch(ITEMS, 0, LoanStatus::Current);
     batch.reports[0].state.status = LoanStatus::Overdue.into();
     batch.reports[0].state.days_overdue = 100;
-    batch.reports[0].granted_at = Some(start().minus(Span::from_days(130)).micros());
+    batch.reports[0].state.granted_at = Some(start().minus(Span::from_days(130)).micros());
     run(Span::ZERO, Input::write(1, batch));
 
     let (reads, has_defaulted) = run(Span::from_secs(7_200), Input::Tick);

@@ -1,4 +1,4 @@
-//! The API and the console behind a real nginx: with its defaults, and as `docs/guides/proxies.md` configures it.
+//! The API and the console behind a real nginx: with its defaults, and as `docs/reference/api.md` configures it.
 
 mod ci {
     use std::fs::File;
@@ -58,7 +58,7 @@ mod ci {
     async fn the_documented_configuration_serves_json_and_grpc() {
         let (consortium, api) = guarded().await;
         let (acme, json, grpc) = (&consortium.nodes[0], reserve_address(), reserve_address());
-        let page = include_str!("../../docs/guides/proxies.md");
+        let page = include_str!("../../docs/reference/api.md");
         let servers = page.split("```").find_map(|block| block.strip_prefix("nginx"));
         let servers = servers
             .expect("page has a configuration")
@@ -95,7 +95,7 @@ mod ci {
         console
             .wait_for("the console listens", || std::net::TcpStream::connect(&listen).ok())
             .await;
-        let blocks = include_str!("../../docs/guides/proxies.md").split("```");
+        let blocks = include_str!("../../docs/reference/api.md").split("```");
         let server = blocks.filter_map(|it| it.strip_prefix("nginx")).nth(1).expect("page has two");
         let server = server.replace("127.0.0.1:7300", &listen).replace("127.0.0.1:8082", &proxy);
         let _nginx = nginx(acme, &server, &proxy).await;

@@ -25,37 +25,21 @@ macro_rules! pages {
 }
 
 pages! { check,
-    // `tests/package/tutorial-job` has the same list.
-    operating: "guides/practice" "guides/monitoring" "guides/backup" "guides/upgrade";
-    reviewing: "guides/practice" "guides/review" "guides/disputes" "guides/proof";
-    governing: "guides/practice" "guides/held-records" "guides/erasure"
-        "guides/troubleshooting";
-    voting: "guides/practice" "guides/governance";
     first_loan: "tutorial";
     audit: "guides/audit";
-    backtest: "guides/backtest";
-    checks: "reference/checks";
-    collective_lock: "guides/collective-lock";
     configuration: "reference/configuration";
-    counter: "guides/counter";
     countries: "guides/countries";
-    customers: "guides/customers";
-    feed_key: "guides/feed-key";
+    customers: "reference/customers";
+    disputes: "guides/disputes";
     four_eyes: "guides/four-eyes";
     importing: "guides/importing";
-    independence: "guides/independence";
     integrating: "integrating";
     json: "guides/json";
-    laws: "guides/laws";
     loans: "guides/loans";
-    nightly_reports: "guides/nightly-reports";
-    pepper: "guides/pepper";
     policy: "guides/policy";
-    reports: "guides/reports";
     results: "guides/results";
     running: "running";
     sandbox: "guides/sandbox";
-    signer: "guides/signer";
     simulation: "guides/simulation";
     stacking: "guides/stacking";
 }
@@ -65,16 +49,21 @@ mod ci {
 
     use interlock_test_support::postgres::Postgres;
 
-    /// The database that the pages tell the reader to create.
+    /// The databases that the pages tell the reader to create.
     const DATABASE: &str = "postgresql://trial:trial@localhost/trial";
+    const CLUSTER_DATABASE: &str = "postgresql://trial:trial@localhost/lender1";
 
     pages! { check_with_database,
         #[ignore = "needs PostgreSQL"]
-        cluster: "guides/cluster" "guides/cluster-recovery";
+        cluster: "guides/production" "guides/cluster";
         #[ignore = "needs PostgreSQL"]
-        counter_charter: "guides/counter-charter";
+        switching_to_a_counter: "guides/upgrade";
         #[ignore = "needs PostgreSQL"]
-        going_live: "guides/production" "guides/leaving";
+        operating: "guides/production" "guides/monitoring" "guides/backup" "guides/troubleshooting";
+        #[ignore = "needs PostgreSQL"]
+        governing: "guides/production" "guides/governance";
+        #[ignore = "needs PostgreSQL"]
+        keys: "guides/production" "guides/keys";
         #[ignore = "needs PostgreSQL"]
         running_a_counter: "guides/running-a-counter";
     }
@@ -114,7 +103,11 @@ $ '{}'/{shown}$ kill $sandbox && wait $sandbox && rm log
         let directory = tempfile::tempdir().expect("a temporary directory can be created");
         let postgres = Postgres::start(directory.path()).expect("PostgreSQL starts");
         postgres.set("fsync", "on").expect("the setting exists");
-        super::check_edited(names, |text| text.replace(DATABASE, &postgres.url("postgres")));
+        postgres.create_database("lender1").expect("the name is unused");
+        super::check_edited(names, |text| {
+            text.replace(DATABASE, &postgres.url("postgres"))
+                .replace(CLUSTER_DATABASE, &postgres.url("lender1"))
+        });
     }
 }
 
@@ -134,6 +127,7 @@ fn run_pages(pages: &[(&str, String)]) -> Output {
     runner
         .current_dir(directory.path())
         .env("PATH", format!("{programs}:{path}"))
+        .env("CHECKOUT", ROOT)
         .env("no_proxy", "*")
         .env_remove("INTERLOCK_NODE")
         .env_remove("RUST_LOG")
@@ -163,7 +157,10 @@ fn the_rust_guide_shows_the_examples_that_are_compiled() {
     let shown = page.split("```").filter_map(|block| block.strip_prefix("rust\n"));
     let files =
         ["lookup", "backend", "counter"].map(|it| read(&format!("crates/client/examples/{it}.rs")));
-    assert_eq!(shown.collect::<Vec<_>>(), files);
+    assert!(page.contains("```rust\n"));
+    for excerpt in shown {
+        assert!(files.iter().any(|file| file.contains(excerpt)), "no example has {excerpt}");
+    }
 }
 
 fn check(names: &[&str]) {

@@ -149,6 +149,7 @@ async fn a_port_in_use_is_found_also_where_only_the_charter_names_it() {
     assert!(what.contains(&format!("process {}", std::process::id())), "{what}");
     assert!(what.contains(&acme.address), "{what}");
     drop(taken);
+    interlock_test_support::ports::closed(&acme.address).await;
     let (_, findings) = doctor(acme);
     assert_eq!(checks(&findings), ["RUNNING"]);
 }

@@ -138,6 +138,7 @@ async fn what_another_uses_is_not_taken() {
     let address = consortium.nodes[0].address.clone();
     failed("a port in use", &consortium.nodes[0].refused().await, &[&address, "in use"]);
     drop(port);
+    interlock_test_support::ports::closed(&address).await;
     consortium.nodes[0].forced = true;
     consortium.nodes[0].start();
     consortium.nodes[0].forced = false;

@@ -4,7 +4,9 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-use tokio::net::TcpSocket;
+use tokio::net::{TcpSocket, TcpStream};
+
+use crate::wait::eventually;
 
 /// The host of every reserved address. It is not 127.0.0.1, so that a reservation cannot take a port which
 /// another program has just found free there.
@@ -38,6 +40,21 @@ pub fn reserve_at(host: Ipv4Addr) -> io::Result<SocketAddr> {
     Ok(address)
 }
 
+/// Waits until nothing listens at an address. Call it before reusing the address of a listener in this process.
+///
+/// Dropping a listener does not always close it: a child process that another test is starting has a copy of
+/// every socket until it executes its program.
+///
+/// # Panics
+/// If the listener is still open after the deadline.
+pub async fn closed(address: &str) {
+    eventually("the listener closes", async || match TcpStream::connect(address).await {
+        Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => Ok(()),
+        other => Err(format!("{other:?}")),
+    })
+    .await;
+}
+
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
@@ -53,6 +70,17 @@ mod tests {
             assert!(!reserved.contains(&TcpListener::bind((HOST, 0))?.local_addr()?));
         }
         Ok(())
+    }
+
+    #[tokio::test]
+    async fn an_address_is_free_only_after_the_last_copy_of_its_listener_closes() -> io::Result<()>
+    {
+        let address = reserve()?;
+        let copy = TcpListener::bind(address)?.try_clone()?;
+        assert!(TcpListener::bind(address).is_err());
+        std::thread::spawn(move || copy.accept().map(drop));
+        closed(&address.to_string()).await;
+        TcpListener::bind(address).map(drop)
     }
 
     #[test]

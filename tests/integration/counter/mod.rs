@@ -200,6 +200,7 @@ impl Rig {
     async fn start_counter(&mut self) {
         self.options.initialise().await.expect("the store is set up");
         for address in &self.addresses {
+            interlock_test_support::ports::closed(address).await;
             self.instances
                 .push(Counter::start(self.options.clone(), address).await.expect("it starts"));
         }

@@ -151,6 +151,7 @@ async fn followed(words: &[&str]) -> (Vec<u64>, Child) {
     let address = acme.address;
     acme.stop().await;
     lock("d2").await;
+    interlock_test_support::ports::closed(&address.to_string()).await;
     let _acme = FakeNode::start_at(&shared, "acme", address).await;
     while numbers.len() < 4 {
         numbers.extend(event_number(&lines.next_line().await.expect("text").expect("more")));

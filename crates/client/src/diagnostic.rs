@@ -139,7 +139,7 @@ fn connection(diagnostic: &DiagnosticView) -> Option<Message> {
 mod tests {
     use interlock_i18n::Language;
     use interlock_types::clock::ClockProblem;
-    use interlock_types::not_signing::{Fallback, NotSigning};
+    use interlock_types::not_signing::{NotSigning, RemainingWait};
     use interlock_wire::Diagnose as _;
     use interlock_wire::v1::Diagnostic;
 
@@ -168,7 +168,7 @@ mod tests {
                     answered: 1,
                     needed: 2,
                     groups,
-                    fallback: Some(Fallback { more_groups: 0, wait_seconds: 7 }),
+                    fallback: Some(RemainingWait { more_groups: 0, wait_seconds: 7 }),
                 },
                 Language::English,
                 "1 of 2 groups have answered; waiting for bolt; otherwise it signs in 7 s",

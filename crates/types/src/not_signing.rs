@@ -83,7 +83,7 @@ pub enum NotSigning {
         /// The groups that have not answered.
         groups: Vec<String>,
         /// When it signs without a quorum.
-        fallback: Option<Fallback>,
+        fallback: Option<RemainingWait>,
     },
     /// The record that this node signed last is unknown, and these members may hold it.
     #[error(
@@ -95,7 +95,7 @@ pub enum NotSigning {
         /// The members that have not answered.
         members: Vec<MemberId>,
         /// When it signs without them.
-        fallback: Option<Fallback>,
+        fallback: Option<RemainingWait>,
     },
     /// The clock is unreliable.
     #[error(transparent)]
@@ -115,15 +115,15 @@ pub enum NotSigning {
 
 /// When a node stops waiting for absent members after its start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Fallback {
+pub struct RemainingWait {
     /// The number of further groups whose members must all answer first.
     pub more_groups: usize,
     /// The remaining wait from then on.
     pub wait_seconds: u64,
 }
 
-fn otherwise(fallback: Option<Fallback>) -> String {
-    let Some(Fallback { more_groups, wait_seconds }) = fallback else { return String::new() };
+fn otherwise(fallback: Option<RemainingWait>) -> String {
+    let Some(RemainingWait { more_groups, wait_seconds }) = fallback else { return String::new() };
     let groups = match more_groups {
         0 => return format!("; otherwise it signs in {wait_seconds} s"),
         1 => "group",

@@ -7,7 +7,7 @@ use interlock_record::{IdentifierError, NumberFault};
 use interlock_types::claims::{MissingHead, SignedHead};
 use interlock_types::clock::ClockProblem;
 use interlock_types::drafts::ReviewCaveat;
-use interlock_types::not_signing::{Fallback, NotSigning};
+use interlock_types::not_signing::{NotSigning, RemainingWait};
 use interlock_types::proof::Difference;
 
 use crate::v1::{Diagnostic, DiagnosticCode as Code};
@@ -85,7 +85,7 @@ impl Diagnose for NotSigning {
         let record = |code: Code, head: &SignedHead| {
             code.with("sequence", head.sequence).with("record", head.id)
         };
-        let waiting = |code: Code, fallback: Option<Fallback>| match fallback {
+        let waiting = |code: Code, fallback: Option<RemainingWait>| match fallback {
             Some(it) => {
                 code.with("more_groups", it.more_groups).with("wait_seconds", it.wait_seconds)
             }

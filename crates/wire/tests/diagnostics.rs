@@ -3,7 +3,7 @@
 use interlock_record::{FeedId, FeedNumber, IdType, IdentifierError, RecordId, Time};
 use interlock_types::claims::{MissingHead, SignedHead};
 use interlock_types::clock::ClockProblem;
-use interlock_types::not_signing::{Fallback, NotSigning};
+use interlock_types::not_signing::{NotSigning, RemainingWait};
 use interlock_types::proof::Difference;
 use interlock_wire::v1::DiagnosticCode;
 use interlock_wire::{Diagnose, Violations, first_violation};
@@ -16,7 +16,7 @@ fn arguments_are_as_documented() {
     let feed = FeedId { member: peer, number: FeedNumber(1) };
     let head = SignedHead { sequence: 3, id: RecordId([7; 32]) };
     let (until, id_type) = (Time::MAX, IdType::Passport);
-    let fallback = Some(Fallback { more_groups: 1, wait_seconds: 10 });
+    let fallback = Some(RemainingWait { more_groups: 1, wait_seconds: 10 });
     let problems: &[&dyn Diagnose] = &[
         &NotSigning::FeedRetired { feed, charter_version: 2 },
         &NotSigning::FeedForked { feed, sequence: 3 },

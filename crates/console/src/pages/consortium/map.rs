@@ -27,7 +27,7 @@ pub(super) struct Map {
     /// The members that do not fit.
     pub more: usize,
     /// Every other member, which the page shows if some do not fit.
-    pub dots: Vec<Dot>,
+    pub dots: Vec<MemberMarker>,
     /// This member's own statement.
     pub said: Option<Said>,
     /// The label of the latest borrower, whose lane the map illustrates.
@@ -59,7 +59,7 @@ pub(super) struct Place {
 }
 
 /// A member in the overview below the map.
-pub(super) struct Dot {
+pub(super) struct MemberMarker {
     pub name: String,
     pub link: Link,
     pub has_receipt: bool,
@@ -83,12 +83,12 @@ impl Map {
         let in_force = lane.and_then(|lane| lane.in_force.as_ref());
         let has_receipt = |member: &str| in_force.is_some_and(|it| it.receipts.contains(member));
         let present = peers.iter().filter(|peer| !peer.has_left);
-        let dot = |peer: &PeerView| Dot {
+        let dot = |peer: &PeerView| MemberMarker {
             name: staff.member_name(&peer.member).to_owned(),
             link: Link::of(peer),
             has_receipt: has_receipt(&peer.member),
         };
-        let mut dots: Vec<Dot> = present.clone().map(dot).collect();
+        let mut dots: Vec<MemberMarker> = present.clone().map(dot).collect();
         dots.sort_by_key(|dot| (dot.link, !dot.has_receipt));
         let reports = lane.iter().flat_map(|lane| &lane.steps).filter(|step| !step.is_receipt());
         let reporters: Vec<&str> =
@@ -127,7 +127,8 @@ impl Map {
     }
 
     pub(super) fn connection_summary(&self) -> Message {
-        let is_connected = |dot: &&Dot| !matches!(dot.link, Link::Unavailable | Link::Blocked);
+        let is_connected =
+            |dot: &&MemberMarker| !matches!(dot.link, Link::Unavailable | Link::Blocked);
         let connected = self.dots.iter().filter(is_connected).count();
         msg!(ui_cascade_all_members, connected, total = self.dots.len())
     }

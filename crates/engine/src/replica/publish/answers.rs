@@ -14,7 +14,7 @@ pub fn is_restart_blocked(
     present: impl IntoIterator<Item = MemberId>,
 ) -> bool {
     let answers = present.into_iter().map(|member| (member, charter.version)).collect();
-    let tally = Tally::new(charter, own, &answers);
+    let tally = AnswerCount::new(charter, own, &answers);
     !tally.has_quorum() && !tally.has_half()
 }
 
@@ -23,7 +23,7 @@ pub(super) type Answers = BTreeMap<MemberId, u32>;
 
 /// The answers, counted under one charter version.
 #[derive(Debug)]
-pub(super) struct Tally {
+pub(super) struct AnswerCount {
     /// The number of other groups in which any member has answered.
     pub answered: usize,
     /// How many of them make a quorum together with this node's group.
@@ -38,7 +38,7 @@ pub(super) struct Tally {
     pub short_of_half: Option<usize>,
 }
 
-impl Tally {
+impl AnswerCount {
     pub(super) fn new(charter: &Charter, own: MemberId, answers: &Answers) -> Self {
         let mut others = charter.groups();
         others.retain(|group| Some(*group) != charter.group_of(own));

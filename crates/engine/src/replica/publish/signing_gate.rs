@@ -13,11 +13,11 @@
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, Span, Time};
-use interlock_types::not_signing::{Fallback, NotSigning};
+use interlock_types::not_signing::{NotSigning, RemainingWait};
 
 use crate::charter::Charter;
 use crate::ledger::{Ledger, LedgerError};
-use crate::replica::publish::answers::{Answers, Tally};
+use crate::replica::publish::answers::{AnswerCount, Answers};
 use crate::replica::publish::signed_record::{Awaited, shown_by};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{
@@ -74,7 +74,7 @@ pub(crate) struct SigningGate {
     /// The record that the operator has given up, with all before it that are missing.
     given_up: Option<MissingHead>,
     answers: Answers,
-    tally: Tally,
+    tally: AnswerCount,
     /// False after a forced or resumed start, after a signature, and with no other group to ask.
     needs_quorum: bool,
     is_unconfirmed: bool,
@@ -92,7 +92,7 @@ impl SigningGate {
         ledger: &dyn Ledger,
     ) -> Result<Self, LedgerError> {
         let answers = Answers::new();
-        let tally = Tally::new(charter, feeds.own.member, &answers);
+        let tally = AnswerCount::new(charter, feeds.own.member, &answers);
         let needs_quorum = tally.needed > 0
             && !matches!(start, SigningPrecondition::Resumed { .. })
             && !mutated(Mutant::OthersNotAsked);
@@ -142,7 +142,7 @@ impl SigningGate {
 
     /// A new charter version is in force: its groups are asked. Answers already given stay valid.
     pub(crate) fn charter_changed(&mut self, charter: &Charter) {
-        self.tally = Tally::new(charter, self.feed.member, &self.answers);
+        self.tally = AnswerCount::new(charter, self.feed.member, &self.answers);
         self.needs_quorum &= self.tally.needed > 0;
     }
 
@@ -158,7 +158,7 @@ impl SigningGate {
             extent == FrontierCompleteness::Complete || self.answers.contains_key(&from);
         let version = claim.map_or(0, |claim| claim.version);
         if is_answer && self.answers.insert(from, version) != Some(version) {
-            self.tally = Tally::new(charter, self.feed.member, &self.answers);
+            self.tally = AnswerCount::new(charter, self.feed.member, &self.answers);
         }
     }
 
@@ -278,11 +278,11 @@ impl SigningGate {
 
     /// Who has not answered, while the replica waits for answers.
     pub(super) fn missing_answers(&self, feeds: &Feeds) -> Option<NotSigning> {
-        let Tally { answered, needed, short_of_half, .. } = self.tally;
+        let AnswerCount { answered, needed, short_of_half, .. } = self.tally;
         let wait = if self.has_lost_head(feeds) { ALL_MEMBERS_WAIT } else { QUORUM_WAIT };
         let left_micros = u64::try_from(wait.micros() - self.waited_micros).unwrap_or(0);
         let wait_seconds = left_micros.div_ceil(1_000_000);
-        let fallback = short_of_half.map(|more_groups| Fallback { more_groups, wait_seconds });
+        let fallback = short_of_half.map(|more_groups| RemainingWait { more_groups, wait_seconds });
         if self.awaits_quorum() {
             let groups = self.tally.silent_groups.clone();
             // It is worth mentioning only if it needs fewer answers than the quorum does.

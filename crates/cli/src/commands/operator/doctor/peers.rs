@@ -119,9 +119,9 @@ fn not_connected(peer: &v1::Peer) -> Finding {
     let host_and_port = address.rsplit_once(':').map(|(host, port)| {
         format!("nc -vz {} {}", word(host.trim_matches(['[', ']'])), word(port))
     });
-    let fix = match host_and_port.filter(|_| is_silent(peer)) {
-        Some(test) => msg!(doctor_peer_unreachable_fix, command = test, member),
-        None => see(manual::NOT_CONNECTED),
+    let fix = match host_and_port {
+        Some(test) if is_silent(peer) => msg!(doctor_peer_unreachable_fix, command = test, member),
+        _ => see(manual::NOT_CONNECTED),
     };
     Finding::warning(
         "PEER_CONNECTED",

@@ -269,7 +269,7 @@ fn the_guide_shows_the_result_of_the_example() {
     let directory = directory(&[("e.jsonl", &evidence), ("loans.csv", &loans)]);
     let done = backtest(&directory, "--evidence e.jsonl");
     let guide =
-        fs::read_to_string(format!("{SAMPLES}/../docs/guides/backtest.md")).expect("the guide");
+        fs::read_to_string(format!("{SAMPLES}/../docs/guides/results.md")).expect("the guide");
     let (policy, _) = done.ended(0).split_once("\n\nblacklist").expect("a blacklist");
     assert!(guide.contains(policy), "{policy}");
 }

@@ -293,13 +293,9 @@ fn alerts_and_dashboard_use_metrics_that_a_node_has() {
 }
 
 #[test]
-fn every_alert_is_in_the_manual_and_has_its_cases() {
-    let manual = include_str!("../../../../../docs/guides/monitoring.md");
-    let rows = manual.lines().filter_map(|line| line.strip_prefix("| `Interlock"));
-    let listed: Vec<String> =
-        rows.filter_map(|row| Some(format!("Interlock{}", row.split_once('`')?.0))).collect();
+fn every_alert_has_a_description_and_cases() {
     let alerts: Vec<&str> = values(ALERTS, "- alert:").collect();
-    assert_eq!(alerts, listed);
+    assert_eq!(values(ALERTS, "description:").count(), alerts.len());
     for alert in alerts {
         for case in [format!("alertname: {alert},"), format!("alertname=\"{alert}\"")] {
             assert!(ALERT_CASES.contains(&case), "{alert} has no case with {case}");

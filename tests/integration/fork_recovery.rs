@@ -1,4 +1,4 @@
-//! A fork voids repayments that are not final yet. The steps in `docs/guides/feed-key.md` restore them.
+//! A fork voids repayments that are not final yet. The steps in `docs/guides/keys.md` restore them.
 
 use std::process::Command;
 

@@ -1,4 +1,4 @@
-# Prometheus alerting rules for Interlock nodes. docs/guides/monitoring.md says how to load them, and what to do for each.
+# Prometheus alerting rules for Interlock nodes. docs/guides/monitoring.md says how to load them.
 #
 # critical: somebody has to act now. warning: on the next working day.
 # `runbook` is a page of the manual. Each rule has its cases in alerts-test.yml.
@@ -265,7 +265,7 @@ groups:
           description: >-
             Unusually many customers were to be frozen or locked at once: a fraud ring, or somebody's mistake. Look at them
             with `interlock review list`, then answer with `interlock review brake let-through` or `keep-back`.
-          runbook: docs/guides/customers.md#the-brake
+          runbook: docs/reference/customers.md#the-brake
 
       - alert: InterlockReviewWaits
         expr: time() - interlock_review_oldest_timestamp_seconds > 86400
@@ -275,7 +275,7 @@ groups:
           description: >-
             Measures that need a confirmation do not apply until somebody gives it. `interlock review list` shows them, the
             oldest first.
-          runbook: docs/guides/review.md#the-review-queue
+          runbook: docs/guides/four-eyes.md#the-review-queue
 
       - alert: InterlockDisputeAwaitsApproval
         expr: interlock_approval_timeout_timestamp_seconds - time() < 86400
@@ -339,7 +339,7 @@ groups:
           description: >-
             Its further flags do not count until other members accept them. `interlock breaker list` shows them. Ask the
             member whether they are right.
-          runbook: docs/guides/held-records.md#accept-the-record
+          runbook: docs/guides/troubleshooting.md#accept-held-records
 
       - alert: InterlockFeedForked
         # Stays for a day, so that somebody sees it.
@@ -472,7 +472,7 @@ groups:
           description: >-
             A failover of PostgreSQL can lose commits, which stops the cluster until an operator recovers it. Set
             `synchronous_standby_names`.
-          runbook: docs/guides/postgresql.md#replication
+          runbook: docs/reference/cluster.md#replication
 
       - alert: InterlockCounterUnusable
         expr: interlock_counter_up == 0

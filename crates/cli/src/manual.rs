@@ -33,24 +33,24 @@ sections! {
     COUNTER_SETUP = "guides/production.md", "3. Start the counter";
     FIRST_NIGHT = "guides/production.md", "7. Report the first night";
     PRODUCTION_SETTINGS = "reference/configuration.md", "Production settings";
-    HELD_RECORDS = "guides/held-records.md", "Accept held records";
+    HELD_RECORDS = "guides/troubleshooting.md", "Accept held records";
     MOVE_A_NODE = "running.md", "Move a node";
     UPGRADE = "guides/upgrade.md", "Upgrade a node";
-    LEAVING = "guides/leaving.md", "Leave the consortium";
-    NEW_PEPPER = "guides/pepper.md", "Rotate the pepper";
+    LEAVING = "guides/governance.md", "Leave the consortium";
+    NEW_PEPPER = "guides/keys.md", "Rotate the pepper";
     CHARTER_FORK = "reference/governance.md", "Conflicting charter versions";
-    COUNTER_IN_CHARTER = "guides/counter-charter.md", "Name the counter in the charter";
+    COUNTER_IN_CHARTER = "guides/upgrade.md", "Switch to a counter";
     COMMON_CHANGES = "guides/governance.md", "Common changes";
-    LOST_FEED_KEY = "guides/feed-key.md", "If the key is lost or stolen";
+    LOST_FEED_KEY = "guides/keys.md", "If the key is lost or stolen";
     WHO_MAY_CALL = "reference/api.md", "Authentication and roles";
     API_TLS = "reference/api.md", "TLS";
     SSO_OUTAGE = "guides/sso.md", "When the provider is unavailable";
-    SIGNER = "guides/signer.md", "Set it up";
+    SIGNER = "guides/keys.md", "Use an external signer";
     CLUSTER_SETUP = "guides/cluster.md", "Set up a cluster";
-    CLUSTER_DATABASE = "guides/postgresql.md", "Replication";
-    CLUSTER_SNAPSHOTS = "guides/postgresql.md", "Open snapshots";
-    DATABASE_DURABILITY = "guides/postgresql.md", "Durability";
-    DATABASE_POOLERS = "guides/postgresql.md", "Connections and poolers";
+    CLUSTER_DATABASE = "reference/cluster.md", "Replication";
+    CLUSTER_SNAPSHOTS = "reference/cluster.md", "Open snapshots";
+    DATABASE_DURABILITY = "reference/cluster.md", "Durability";
+    DATABASE_POOLERS = "reference/cluster.md", "Connections and poolers";
     CLUSTER_BALANCER = "guides/cluster.md", "HAProxy";
     CLUSTER_UPGRADES = "guides/cluster.md", "Upgrades and settings";
     CLUSTER_OUTAGES = "guides/cluster.md", "Outages";
@@ -62,6 +62,7 @@ sections! {
     COUNTER_GAPS = "guides/running-a-counter.md", "When counts stay partial";
     COUNTER_BUDGETS = "guides/running-a-counter.md", "Budgets";
     COUNTER_OUTAGES = "guides/running-a-counter.md", "Outages";
+    TUTORIAL = "tutorial.md", "Tutorial";
     INSTALL = "running.md", "Install";
 }
 

@@ -14,6 +14,8 @@ const LOCALES = { en: "en-GB", zh: "zh-CN" };
 const DISABLED_FEATURES = [
   // The address bar's popups cost a second of CPU time for each window.
   ...["WebUIOmniboxPopup", "WebUIOmniboxAimPopup"],
+  // These make every navigation start a new frame or process.
+  ...["RenderDocument", "SpareRendererForSitePerProcess", "ProactivelySwapBrowsingInstance"],
   // This list replaces Playwright's own, so it repeats what matters of that.
   ...["AvoidUnnecessaryBeforeUnloadCheckSync", "DestroyProfileOnBrowserClose", "PaintHolding", "HttpsUpgrades"],
   ...["MediaRouter", "NetworkTimeServiceQuerying", "OptimizationHints", "PreconnectToSearch"],

@@ -99,6 +99,14 @@ fn pages_named_in_the_source_exist() {
     assert!(named.is_empty(), "missing pages: {named:#?}");
 }
 
+#[test]
+fn links_in_released_programs_resolve() {
+    let index = root().join("docs/README.md");
+    let links = include_str!("../../released/links.txt").lines();
+    let broken: Vec<_> = links.filter(|link| !resolves(&index, link)).collect();
+    assert!(broken.is_empty(), "broken links: {broken:#?}");
+}
+
 fn is_reason(text: &str) -> bool {
     !text.is_empty() && text.chars().all(|c| c.is_ascii_uppercase() || c == '_')
 }

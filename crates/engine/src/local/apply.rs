@@ -213,8 +213,14 @@ impl ApplyInputs<'_> {
 
     /// When the applied measure next changes after `at`, without further input.
     pub fn until(&self, at: Time) -> Option<Time> {
+        let mut later: Vec<Time> = self.unordered_instants().filter(|next| *next > at).collect();
+        if later.is_empty() {
+            return None;
+        }
+        later.sort_unstable();
+        later.dedup();
         let now = self.apply(at).measure;
-        self.instants().into_iter().find(|next| *next > at && self.apply(*next).measure != now)
+        later.into_iter().find(|next| self.apply(*next).measure != now)
     }
 
     /// The next instant after `at` at which the result may change.

@@ -1,13 +1,15 @@
 //! `CheckApplication`: records an application, and answers with what holds once it is counted.
 //! `CheckDrawdown` takes the same path, but names a loan and records nothing.
 
-use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_engine::ledger::Ledger;
 use interlock_engine::local::{IdentifierTags, Profile};
 use interlock_record::{Activity, ActivityKind, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
-use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage, backdated_tag};
+use super::super::borrower::{
+    Applicant, Names, PersonEvidence, Resolver, Timing, Usage, backdated_tag,
+};
 use super::super::cached::{Cached, Source};
 use super::super::person::Origin;
 use super::super::requests::{Validated, non_empty};
@@ -172,11 +174,7 @@ pub(super) async fn read_applicant(
     node: &ReadContext,
     application: &Application,
     at: Time,
-    count: impl Fn(
-        &ReadContext,
-        &dyn Ledger,
-        &Profile,
-    ) -> Result<Option<v1::ActivityCounts>, LedgerError>
+    count: impl Fn(&ReadContext, &PersonEvidence, &Profile) -> Option<v1::ActivityCounts>
     + Send
     + 'static,
 ) -> Result<(ApplicantRows, FeedFindings), Status> {
@@ -191,8 +189,9 @@ pub(super) async fn read_applicant(
         let profile = node.profile_in(ledger, &borrower)?;
         let attributes =
             if wants_attributes { node.attributes(ledger, &profile, at)? } else { None };
-        let counts = count(node, ledger, &profile)?;
-        let found = feed_findings(node, ledger, &profile, at)?;
+        let evidence = node.evidence_in(ledger, &profile)?;
+        let counts = count(node, &evidence, &profile);
+        let found = feed_findings(node, &evidence, &profile, at)?;
         Ok((ApplicantRows { profile, attributes, counts, freshness }, found))
     })
     .await

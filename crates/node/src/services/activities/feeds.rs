@@ -59,8 +59,8 @@ impl Sharing for FeedSharing<'_> {
                 Err(error) => return Err(error),
             }
         }
-        let read = read_applicant(node, &application, at, move |node, ledger, profile| {
-            node.activity_counts(ledger, profile, subject, at).map(Some)
+        let read = read_applicant(node, &application, at, move |node, evidence, profile| {
+            Some(node.activity_counts(evidence, profile, subject, at))
         });
         let (mut read, mut found) = read.await?;
         let response = v1::CheckApplicationResponse {

@@ -2,15 +2,15 @@
 
 use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{CheckRow, StatementRow};
-use interlock_engine::ledger::{Column, Ledger, LedgerError};
+use interlock_engine::ledger::{Column, LedgerError};
 use interlock_engine::local::{Mode, Profile};
-use interlock_engine::replica::subject_evidence;
 use interlock_engine::timeline::{EvaluationContext, Perspective, activity_accounts, timeline};
 use interlock_record::{Measure, StatementId, SubjectTag, Time};
 use interlock_wire::v1;
 use prost::Message as _;
 
 use super::super::ReadContext;
+use super::super::borrower::PersonEvidence;
 use super::check::Application;
 
 /// What the feeds say of an applicant, beside the decision.
@@ -25,7 +25,7 @@ pub(super) struct FeedFindings {
 
 pub(super) fn feed_findings(
     node: &ReadContext,
-    ledger: &dyn Ledger,
+    evidence: &PersonEvidence,
     profile: &Profile,
     at: Time,
 ) -> Result<FeedFindings, LedgerError> {
@@ -37,7 +37,7 @@ pub(super) fn feed_findings(
     };
     let mut found = FeedFindings { own_measure: Some(Measure::None), ..FeedFindings::default() };
     for rows in &profile.tags {
-        let mut known = subject_evidence(ledger, &charters, rows.tag)?;
+        let known = &evidence[&rows.tag];
         if !known.evidence.activities.is_empty() {
             let accounts = activity_accounts(&setting, &known.evidence, at);
             found.met_rules.extend(
@@ -46,14 +46,16 @@ pub(super) fn feed_findings(
         }
         found.applications.extend(known.ids.activities.iter().map(|id| (*id, rows.tag)));
         let simulated = &rows.stored_local().simulated_flags;
-        if !simulated.is_empty() {
+        let own = if simulated.is_empty() {
+            known.evidence.alone(node.me)
+        } else {
+            let mut statements = known.statements.clone();
             for bytes in simulated {
-                known.statements.push(StatementRow::from_bytes(Column::Local, bytes)?.placed()?);
+                statements.push(StatementRow::from_bytes(Column::Local, bytes)?.placed()?);
             }
-            known.statements.sort_by_key(|it| it.position);
-            known.evidence = assemble(&known.statements).0;
-        }
-        let own = known.evidence.alone(node.me);
+            statements.sort_by_key(|it| it.position);
+            assemble(&statements).0.alone(node.me)
+        };
         let flagged = if own.flags.is_empty() {
             Measure::None
         } else {

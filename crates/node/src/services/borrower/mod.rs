@@ -100,30 +100,40 @@ impl ReadContext {
 
     /// Reads the evidence under all of a person's tags. Blocks.
     pub(super) fn evidence(&self, profile: &Profile) -> Result<PersonEvidence, LedgerError> {
-        let charters = self.charters.now();
-        let read = |tag| Ok((tag, subject_evidence(&self.store, &charters, tag)?));
-        profile.subjects().into_iter().map(read).collect()
+        self.evidence_in(&self.store, profile)
     }
 
-    /// Counts lenders and loans under a person's documents and the identifier that `recorded` is a tag
-    /// of. Activity under other identifiers may be another person's. Blocks.
-    pub(super) fn activity_counts(
+    /// As [`Self::evidence`], from another view of the store.
+    pub(super) fn evidence_in(
         &self,
         ledger: &dyn Ledger,
         profile: &Profile,
+    ) -> Result<PersonEvidence, LedgerError> {
+        let charters = self.charters.now();
+        let mut evidence = PersonEvidence::new();
+        for rows in &profile.tags {
+            evidence.insert(rows.tag, subject_evidence(ledger, &charters, rows.tag)?);
+        }
+        Ok(evidence)
+    }
+
+    /// Counts lenders and loans under a person's documents and the identifier that `recorded` is a tag
+    /// of. Activity under other identifiers may be another person's.
+    pub(super) fn activity_counts(
+        &self,
+        evidence: &PersonEvidence,
+        profile: &Profile,
         recorded: SubjectTag,
         at: Time,
-    ) -> Result<v1::ActivityCounts, LedgerError> {
+    ) -> v1::ActivityCounts {
         let charters = self.charters.now();
         let counted = profile.identifiers.iter().filter(|it| is_counted(profile, it, recorded));
         let mut merged = Evidence::default();
         for tag in counted.flat_map(|identifier| &identifier.all) {
-            merged
-                .activities
-                .extend(subject_evidence(ledger, &charters, *tag)?.evidence.activities);
+            merged.activities.extend_from_slice(&evidence[tag].evidence.activities);
         }
         let setting = EvaluationContext::consortium(&charters);
-        Ok(activity_counts(&setting, &merged, at).into())
+        activity_counts(&setting, &merged, at).into()
     }
 
     /// Appends the other identifiers of the customer that the borrower is. Blocks.

@@ -47,14 +47,14 @@ impl ReadContext {
         let counter = self.uses_counter().then(v1::CounterPart::default);
         let rules =
             explanation.activities.iter().filter(|it| counter.is_none() || it.until.is_some());
-        let counts = || self.activity_counts(&self.store, &profile, asked.preferred().current, at);
+        let counts = || self.activity_counts(&all, &profile, asked.preferred().current, at);
         Ok(v1::ExplainResponse {
             split_evidence,
             decision: Some(decision),
             flags,
             measures: explanation.measures.iter().map(responses::measure_account).collect(),
             activities: rules.map(Into::into).collect(),
-            counts: counter.is_none().then(counts).transpose()?,
+            counts: counter.is_none().then(counts),
             counts_partial: counter.is_none() && self.counter_context.counts_are_partial(),
             last_check: None,
             counter,

@@ -28,8 +28,7 @@ impl CounterSharing<'_> {
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let (node, at) = (self.node, self.node.now());
         let activity = &application.activity;
-        let (mut read, mut found) =
-            read_applicant(node, &application, at, |_, _, _| Ok(None)).await?;
+        let (mut read, mut found) = read_applicant(node, &application, at, |_, _, _| None).await?;
         let most = self.most_for_person(&read.profile, at);
         let asked = self.ask(origin, &application, &read.profile, most).await;
         let (response, mut answer) = match asked {

@@ -12,12 +12,13 @@ use crate::charter_watch::CharterWatch;
 use crate::checks::CheckLog;
 use crate::readiness::cluster::ClusterNode;
 use crate::system::clock::Clock;
+use crate::system::shared::Shared;
 use crate::system::shutdown::Shutdown;
 use crate::writer::WriterView;
 
 /// Read access to the node for this module. A node without `[counter]` has one too. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct CounterContext(Arc<CounterState>);
+pub(crate) struct CounterContext(Shared<CounterState>);
 
 /// The contents of a [`CounterContext`].
 #[derive(Clone)]
@@ -39,7 +40,7 @@ pub(crate) struct CounterState {
 
 impl From<CounterState> for CounterContext {
     fn from(state: CounterState) -> Self {
-        Self(Arc::new(state))
+        Self(Shared::new(state))
     }
 }
 

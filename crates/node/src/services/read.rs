@@ -29,6 +29,7 @@ use crate::readiness::cluster::ClusterNode;
 use crate::readiness::{Readiness, SigningProblem};
 use crate::storage::lookup_log::LookupLog;
 use crate::system::clock::Clock;
+use crate::system::shared::Shared;
 use crate::system::shutdown::Shutdown;
 use crate::writer::{Freshness, Report, WriterView};
 
@@ -37,7 +38,7 @@ const MAX_UNBRAKED: Span = Span::from_secs(1);
 
 /// Read access to the node, with the queries that several services share. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct ReadContext(Arc<ReadState>);
+pub(crate) struct ReadContext(Shared<ReadState>);
 
 /// The contents of a [`ReadContext`].
 #[derive(Clone)]
@@ -96,7 +97,7 @@ pub(crate) struct ReadState {
 
 impl From<ReadState> for ReadContext {
     fn from(state: ReadState) -> Self {
-        Self(Arc::new(state))
+        Self(Shared::new(state))
     }
 }
 

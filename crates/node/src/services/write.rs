@@ -24,6 +24,7 @@ use crate::custody::salts::Salts;
 use crate::peers::Links;
 use crate::readiness::check_charter;
 use crate::readiness::disk_space::DiskWatch;
+use crate::system::shared::Shared;
 use crate::system::threads::run_blocking;
 use crate::writer::{CharterResult, NotQueued, WriterHandle};
 
@@ -32,7 +33,7 @@ use crate::writer::{CharterResult, NotQueued, WriterHandle};
 pub(crate) struct WriteContext {
     read: ReadContext,
     pub(super) salts: Salts,
-    handles: Arc<WriteHandles>,
+    handles: Shared<WriteHandles>,
 }
 
 deref_to_read_context!(WriteContext);
@@ -100,7 +101,7 @@ impl WriteContext {
         disk: DiskWatch,
         salts: Salts,
     ) -> Self {
-        Self { read, salts, handles: Arc::new(WriteHandles { writer, links, disk }) }
+        Self { read, salts, handles: Shared::new(WriteHandles { writer, links, disk }) }
     }
 
     /// Removes stored checks, on which no decision depends.

@@ -5,5 +5,6 @@ pub mod hardening;
 pub mod open_files;
 pub(crate) mod private_socket;
 pub(crate) mod service_manager;
+pub(crate) mod shared;
 pub mod shutdown;
 pub(crate) mod threads;

@@ -56,7 +56,7 @@ async fn reports_lock_and_a_repayment_lifts_the_lock() {
         ("L-1 --as-of 2d --status CURRENT --record-activity --granted-at 1d", "granted_at"),
         ("L-1 --as-of 1d --status CURRENT --buyer bolt", "buyer"),
         ("L-1 --as-of 1d --status SOLD --buyer acme", "buyer"),
-        ("L-1 --as-of 1d --status CURRENT --balance 1,200", "balance"),
+        ("L-1 --as-of 1d --status SETTLED --balance 1,200", "balance"),
         ("L-1 --as-of 1d --status SETTLED --balance 5", "balance"),
         ("L-1 --as-of 1d --status CURRENT --overdue-amount 5", "overdue_amount"),
         ("L-11010519491231002x --as-of 1d --status CURRENT", "loan"),
@@ -64,6 +64,34 @@ async fn reports_lock_and_a_repayment_lifts_the_lock() {
         let refused = call(acme, &format!("loan report {ID} {rest}"));
         assert_eq!(refused.code, Some(5), "{rest}: {refused:?}");
         assert_eq!(refused.json["why_diagnostic"]["args"]["field"], format!("loans[0].{field}"));
+    }
+}
+
+#[tokio::test]
+async fn a_repayment_is_applied_without_invalid_fields_that_it_does_not_need() {
+    let consortium = Consortium::found_with(&["acme"], POLICY).run(1).await;
+    let acme = &consortium.nodes[0];
+    done(acme, &format!("loan report L-1 {ID} --phone 13912345678 --as-of 3d {OVERDUE}"));
+    for rest in [
+        format!("{ID} --phone 12 {OVERDUE}"),
+        format!("{ID} --phone 12 --status CURRENT --overdue-amount 1,200"),
+        format!("{ID} --id-number 12 --status SETTLED --correction"),
+        "--id-number 12 --phone 13912345678 --status SETTLED".to_owned(),
+        "--id-number 999999199001010016 --phone 12 --status SETTLED".to_owned(),
+        "--phone 12 --status SETTLED".to_owned(),
+    ] {
+        let refused = call(acme, &format!("loan report L-1 --as-of 2d {rest}"));
+        assert_eq!(refused.code, Some(5), "{rest}: {refused:?}");
+    }
+    for rest in [
+        "CURRENT --record-activity --granted-at 1d --dry-run",
+        "CURRENT --balance 1,200 --application 11010519491231002X --dry-run",
+        "REPORTED_IN_ERROR --phone 12 --dry-run",
+        "SETTLED --phone 12 --bank-card 34 --record-activity --granted-at 31/31/26",
+    ] {
+        let outcome = done(acme, &format!("loan report L-1 {ID} --as-of 2d --status {rest}"));
+        assert_eq!(outcome["after"], "NONE", "{rest}: {outcome}");
+        assert_eq!(outcome["why_diagnostic"]["code"], "LOAN_FIELD_IGNORED", "{rest}: {outcome}");
     }
 }
 

@@ -28,6 +28,7 @@ fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::LoanDisputeUpheld => msg!(node_loan_dispute_upheld),
         Code::LoanDisowned => msg!(node_loan_disowned),
         Code::LoanFlagsStay => msg!(node_loan_flags_stay),
+        Code::LoanFieldIgnored => msg!(node_loan_field_ignored),
         Code::LoanNotShared => msg!(node_loan_not_shared),
         Code::LoanNotRepayment => msg!(node_loan_not_repayment),
         Code::LoanRepaymentUnmatched => msg!(node_loan_repayment_unmatched),

@@ -968,6 +968,7 @@ node_dispute_moot = nothing that the dispute covers counts any more, but it stay
 node_loan_dispute_upheld = a dispute of this loan was upheld: if the arrears are new, report the loan with a date after that answer, and tick “These are new arrears”
 node_loan_flags_stay = the loan never counts as running again, but its flags and history stay: if they are wrong, report the repayment or correct the loan
 node_loan_disowned = the loan is not this borrower’s, so its flags and its history of arrears are withdrawn too
+node_loan_field_ignored = the report is accepted without an invalid value that it does not need, such as a phone, loan date or balance
 node_loan_not_shared = this report does not share the new loan with the counter: to share it, import a later list with “Let other members count the running loans”
 node_loan_not_repayment = a trustee can only report that a loan is settled or no longer overdue: if a flag is a mistake, withdraw it
 node_loan_repayment_unmatched = no flag is withdrawn, because this borrower has none with this loan number: check the number and the borrower

@@ -948,6 +948,7 @@ node_dispute_moot = 该异议涉及的标记均已不再计入，但在报送机
 node_loan_dispute_upheld = 这笔借款的异议已成立；如属新发生的逾期，请使用答复之后的日期报送，并勾选“这是异议成立后新发生的逾期”
 node_loan_flags_stay = 这笔借款今后不再计为在贷，但其标记和逾期历史仍然保留：如有错误，请报送还款或更正这笔借款
 node_loan_disowned = 这笔借款并非本人所借，其标记和逾期历史一并撤回
+node_loan_field_ignored = 报送已受理；其中非必需的无效内容（如手机号、放款日期或余额）已忽略
 node_loan_not_shared = 本次报送未将这笔新借款计入多头借贷统计；如需计入，请导入日期更晚的名单，并勾选“将未结清的借款计入多头借贷统计”
 node_loan_not_repayment = 受托机构只能报送借款已结清或不再逾期；如标记有误，请将其撤回
 node_loan_repayment_unmatched = 未撤回任何标记：该借款人名下没有这笔借款的标记，请核对编号和借款人

@@ -26,6 +26,7 @@ pub use country::{Country, UnknownCountry};
 pub use dialling::may_be_foreign_mobile;
 pub use error::{IdentifierError, NumberFault};
 pub use free_text::{find_identifier, find_identifier_in, has_id_number};
+pub use national::{has_misread_label, marked_as_bvn};
 pub use placeholders::{BadPlaceholder, Placeholders};
 
 /// The first version of the consortium's rules under which capitals do not make another device of a hexadecimal number.
@@ -49,10 +50,10 @@ impl Normalised {
         &self.text
     }
 
-    /// An identity number from outside China, without its country. As secret as [`Self::reveal`].
+    /// An identity number from outside China, without its country and label. As secret as [`Self::reveal`].
     pub fn foreign_number(&self) -> Option<&str> {
         let has_country = self.id_type == IdType::IdNumber && self.text.as_bytes()[3] == b' ';
-        has_country.then(|| &self.text[4..])
+        has_country.then(|| self.text[4..].trim_start_matches(schemes::BVN.label))
     }
 
     /// A phone of a country other than China, without its calling code. As secret as [`Self::reveal`].

@@ -87,11 +87,11 @@ pub(crate) fn resembles(text: &str, country: Country) -> Option<IdType> {
     }
 }
 
-/// Whether a text, or one of its words, is a NIK, an Aadhaar number, a CURP or a CPF. Other numbers pass now and then,
+/// Whether a text, or one of its words, is a NIK, an Aadhaar number, a PAN, a CURP or a CPF. Other numbers pass now and then,
 /// so this is a reason to mask a text, but not to refuse it.
 pub fn has_foreign_number(text: &str) -> bool {
     let words = text.split_whitespace().chain(text.split(|it: char| !it.is_ascii_alphanumeric()));
-    words.chain([text]).filter(|word| word.len() >= 11).any(|word| {
+    words.chain([text]).filter(|word| word.len() >= 10).any(|word| {
         let mut countries = Country::with_schemes().filter(|it| it.has_distinctive_numbers());
         countries.any(|it| {
             normalise_in(it, IdType::IdNumber, word, NEWEST_RULES)
@@ -106,7 +106,9 @@ mod tests {
 
     #[test]
     fn distinctive_numbers_are_found_in_text() {
-        for text in ["C-BOXW310820HNERXN09", "CPF 390.533.447-05, late", "2341 2341 2346"] {
+        for text in
+            ["C-BOXW310820HNERXN09", "CPF 390.533.447-05, late", "2341 2341 2346", "C-ZZZPZ0001Z"]
+        {
             assert!(has_foreign_number(text), "{text}");
         }
         assert!(!has_foreign_number("PER-20261130") && crate::is_masked("XXXX XXXX 2346"));

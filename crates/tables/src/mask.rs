@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use interlock_record::characters::{ascii_form, is_invisible};
-use interlock_record::{IdType, normalise};
+use interlock_record::{Country, IdType, normalise, normalise_in};
 
 use crate::moment::{UtcOffset, moment};
 
@@ -79,7 +79,12 @@ fn may_identify(code: &str) -> bool {
     let is_amount = code.rsplit_once('.').is_some_and(|(whole, cents)| {
         cents.len() == 2 && digits == length && count(whole, u8::is_ascii_digit) <= MIN_DIGITS
     });
-    (digits >= MIN_DIGITS || length >= MIN_CODE_CHARS || is_passport) && !is_date && !is_amount
+    let is_pan = |word| normalise_in(Country::INDIA, IdType::IdNumber, word, 1).is_ok();
+    let has_pan =
+        code.split(|it: char| !it.is_ascii_alphanumeric()).any(|it| it.len() == 10 && is_pan(it));
+    (digits >= MIN_DIGITS || length >= MIN_CODE_CHARS || is_passport || has_pan)
+        && !is_date
+        && !is_amount
 }
 
 #[cfg(test)]
@@ -97,6 +102,8 @@ mod tests {
             ("13812345678.00", "13****00"),
             ("NIK 99.0101.550390.0001", "NIK 99.****001"),
             ("2341 2341 2346", "23****46"),
+            ("see zzzpz0001z/1", "see zz****/1"),
+            ("BVN 99000000901", "BVN 99****01"),
             ("KEN 9900002", "KEN 9****2"),
             ("KEN 20261130, due 20261130", "KEN 2****0, due 20261130"),
             ("BOXW310820HNERXN09", "BOX****N09"),

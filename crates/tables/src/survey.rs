@@ -167,6 +167,8 @@ struct Values {
     sampled: u64,
     dates: u64,
     identifiers: u64,
+    /// How many of the identifiers are Indian PANs.
+    pans: u64,
     id_type: Option<IdType>,
 }
 
@@ -199,7 +201,7 @@ impl Survey {
             .filter(|(place, it)| it.sampled > 0 || !header.titles[*place].is_empty());
         shown.map(|(place, values)| {
             let (title, owner) = (&header.titles[*place], header.owners.get(*place));
-            let concern = values.concern(title);
+            let concern = values.concern(title, header);
             let is_identifier = matches!(concern, Some(Concern::Identifier(_)));
             Unread {
                 title: header.name(*place),
@@ -246,16 +248,21 @@ impl Values {
             self.dates += u64::from(!is_amount && moment(&text, UtcOffset::default()).is_ok());
             let id_type = resembles(&text, country);
             self.identifiers += u64::from(id_type.is_some());
+            let is_indian = country == Country::INDIA && id_type == Some(IdType::IdNumber);
+            self.pans += u64::from(is_indian && text.ends_with(char::is_alphabetic));
             self.id_type = self.id_type.or(id_type);
         }
     }
 
-    fn concern(&self, title: &str) -> Option<Concern> {
+    fn concern(&self, title: &str, header: &Header) -> Option<Concern> {
         if self.sampled == 0 {
             return None;
         }
+        // Members that have agreed on Aadhaar leave the PAN unread.
+        let reads_number = header.identifiers.iter().any(|(it, _)| *it == IdType::IdNumber);
+        let count = if reads_number { self.identifiers - self.pans } else { self.identifiers };
         // Other numbers pass for identifiers now and then.
-        let identifiers = self.id_type.filter(|_| self.identifiers * 3 >= self.sampled);
+        let identifiers = self.id_type.filter(|_| count * 3 >= self.sampled);
         // Only the loans that have ended have a date.
         let is_end =
             self.dates == self.sampled && self.has_empty && !title::names_other_date(title);

@@ -68,6 +68,30 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
 }
 
 #[tokio::test]
+async fn lenders_find_a_pan_and_a_bvn() {
+    let consortium = Consortium::found_with(&["acme", "bolt"], &policy());
+    set_country(&consortium.nodes[0], "IN");
+    set_country(&consortium.nodes[1], "NG");
+    let consortium = consortium.run(2).await;
+    let [indian, nigerian] = &consortium.nodes[..] else { panic!("two nodes") };
+    for (node, country, label, number) in
+        [(indian, "IND", "", "ZZZPZ0001Z"), (nigerian, "NGA", "BVN:", "99000000901")]
+    {
+        lock(&consortium, &format!("--id-number {country}:{label}{number}")).await;
+        register(node, &format!("C-1,,{label}{number},+234 0803 000 0001"));
+        for who in [&format!("--id-number {label}{number}"), "--customer C-1"] {
+            assert_applies(node, who, "LOCK");
+            let refused =
+                attempt(node, &["activity record --kind GRANTED", who, "--case-ref", number]);
+            assert!(refused.stderr.contains("expected no identifier"), "{refused:?}");
+        }
+    }
+    assert_applies(nigerian, "--id-number 99000000901", "NONE");
+    let labelled = attempt(indian, &["lookup --id-number PAN:ZZZPZ0001Z"]);
+    assert!(labelled.stderr.contains("PAN is Panama"), "{labelled:?}");
+}
+
+#[tokio::test]
 async fn a_restored_node_questions_its_country() {
     let mut consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
     let node = &mut consortium.nodes[0];

@@ -30,7 +30,7 @@ pub(crate) struct SubjectArgs {
     #[arg(long, value_name = "ID", allow_hyphen_values = true, help_heading = "Subject")]
     device: Vec<String>,
     /// A passport's issuing country and number, such as "USA 910239248"; - reads stdin. Passports
-    /// and both kinds of permit require a charter with rules = 2.
+    /// and both kinds of permit require a charter with rules = 2 or later.
     #[arg(
         long,
         value_name = "COUNTRY NUMBER",
@@ -242,7 +242,9 @@ fn is_same_number(one: &str, other: &str) -> bool {
 /// An identity number without its country and punctuation, for a comparison that does not know the node's country.
 fn bare_number(raw: &str) -> String {
     let id = normalise(IdType::IdNumber, raw, NEWEST_RULES);
-    let number = id.as_ref().map_or(raw, |id| id.foreign_number().unwrap_or_else(|| id.reveal()));
+    let number = id
+        .as_ref()
+        .map_or(raw, |id| id.reveal().split_once(' ').map_or(id.reveal(), |(_, rest)| rest));
     number.replace(|c: char| !c.is_alphanumeric(), "").trim_start_matches('0').to_uppercase()
 }
 

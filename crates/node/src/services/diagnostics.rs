@@ -237,7 +237,7 @@ impl Diagnose for ContainsIdentifier {
     }
 }
 
-/// Input that release c1959f6 accepted, but that is probably wrong. `api.strict_input` refuses the first two.
+/// Input that a release has accepted, but that is probably wrong. `api.strict_input` refuses the first two.
 #[derive(Debug, Clone, Copy, thiserror::Error)]
 pub(super) enum Tolerated {
     #[error(
@@ -253,6 +253,10 @@ pub(super) enum Tolerated {
     )]
     LocalPhone,
     #[error(
+        "an identity number that starts with PAN or BVN is read as another country's (PAN is Panama): write IND before an Indian PAN, and NGA BVN before a BVN"
+    )]
+    MisreadLabel,
+    #[error(
         "a device id is a default value or the hash of one, so its other users are not counted: leave out the device if its id is unknown"
     )]
     HashedPlaceholder,
@@ -264,6 +268,9 @@ impl Diagnose for Tolerated {
             Self::Identifier(id_type) => ContainsIdentifier(*id_type).diagnostic(),
             Self::UnsetTime => Code::TimeUnset.into(),
             Self::HashedPlaceholder => Code::DeviceNotCounted.into(),
+            Self::MisreadLabel => {
+                IdentifierError::Country { id_type: IdType::IdNumber }.diagnostic()
+            }
             Self::LocalPhone => IdentifierError::Country { id_type: IdType::Phone }.diagnostic(),
         }
     }

@@ -2,6 +2,7 @@
 
 mod outcome;
 mod parts;
+mod repayment;
 mod report;
 mod unshared;
 
@@ -103,8 +104,19 @@ impl LoansService {
         let names = Names::default().borrowers(borrowers);
         let resolver = self.resolver(names).await?;
         let (mut reports, mut gaps, mut invalid) = (Vec::new(), Vec::new(), Vec::new());
+        let mut ignored = Vec::new();
         for (index, item) in request.loans.iter_mut().enumerate() {
-            match self.read_report(&resolver, (list, index), item) {
+            let borrower = repayment::RawBorrower::of_repayment(item);
+            let mut read = self.read_report(&resolver, (list, index), item);
+            if let Err(status) = &read
+                && !is_backfill
+                && let Some(valid) =
+                    Box::pin(self.read_repayment(&resolver, item, borrower, status)).await?
+            {
+                ignored.push((index, status.clone()));
+                read = Ok(valid);
+            }
+            match read {
                 Ok((report, gap)) => {
                     reports.push(report);
                     gaps.push(gap);
@@ -160,6 +172,9 @@ impl LoansService {
             outcomes.map(|(it, gap)| outcome::of(it, gap.as_ref(), groups)).collect();
         for (index, item) in invalid {
             outcomes.insert(index, outcome::invalid(&item));
+        }
+        for (index, status) in ignored {
+            repayment::add_warning(&mut outcomes[index], &status);
         }
         for outcome in outcomes.iter_mut().filter(|_| measures_hidden) {
             (outcome.before, outcome.after) = Default::default();

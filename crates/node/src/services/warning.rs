@@ -55,11 +55,13 @@ pub(super) fn note_input(input: Tolerated) {
     static IDENTIFIER: Once = Once::new();
     static UNSET_TIME: Once = Once::new();
     static LOCAL_PHONE: Once = Once::new();
+    static MISREAD_LABEL: Once = Once::new();
     static HASHED_PLACEHOLDER: Once = Once::new();
     let logged = match input {
         Tolerated::Identifier(_) => &IDENTIFIER,
         Tolerated::UnsetTime => &UNSET_TIME,
         Tolerated::LocalPhone => &LOCAL_PHONE,
+        Tolerated::MisreadLabel => &MISREAD_LABEL,
         Tolerated::HashedPlaceholder => &HASHED_PLACEHOLDER,
     };
     logged.call_once(|| tracing::warn!("{input} (logged once)"));

@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 use serde::{Deserialize, Deserializer};
 
 use super::passport::COUNTRIES;
-use super::schemes::Scheme;
+use super::schemes::{PAN, Scheme};
 
 /// Hong Kong and Macao issue Chinese passports, but have their own identity numbers and calling codes.
 const REGIONS: [&str; 2] = ["HKG HK", "MAC MO"];
@@ -71,7 +71,23 @@ impl Country {
 
     /// How many letters and digits its identity numbers have.
     pub fn number_lengths(self) -> RangeInclusive<usize> {
-        if self == Self::CHINA { 18..=18 } else { Scheme::of(self).lengths.clone() }
+        match self {
+            Self::CHINA => 18..=18,
+            Self::INDIA => PAN.width..=Scheme::of(self).width,
+            _ => Scheme::of(self).lengths.clone(),
+        }
+    }
+
+    /// What an identity number without a label is read as, if that has the same name in every language.
+    pub fn number_name(self) -> Option<&'static str> {
+        match self {
+            Self::BRAZIL => Some("CPF"),
+            Self::INDIA => Some("PAN / Aadhaar"),
+            Self::INDONESIA => Some("NIK"),
+            Self::MEXICO => Some("CURP"),
+            Self::NIGERIA => Some("NIN"),
+            _ => None,
+        }
     }
 }
 

@@ -1,7 +1,7 @@
 //! Phone numbers at a node outside China.
 //!
-//! An international number is tagged digit for digit at every node. So a spelling that would give a phone a second
-//! tag, such as +62 0812, cannot be corrected here, and is refused.
+//! A prefix after the calling code, as in +62 0812, is dropped only if the number is invalid with it. Whatever is valid
+//! as written may already be stored under that tag.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -32,6 +32,31 @@ struct NumberingPlan {
 
 /// The E.164 form of a number that is international, or written as in `country`.
 pub(super) fn phone(raw: &str, country: Country) -> Result<Zeroizing<String>, IdentifierError> {
+    as_written(raw, country).or_else(|error| match error {
+        IdentifierError::Foreign {
+            fault: NumberFault::Ambiguous | NumberFault::Character(_),
+            ..
+        } => Err(error),
+        _ => without_prefix(raw, country).ok_or(error),
+    })
+}
+
+/// The E.164 form of a number that has a redundant prefix after its calling code.
+fn without_prefix(raw: &str, country: Country) -> Option<Zeroizing<String>> {
+    let digits = dialled(raw).ok()?;
+    let international = digits.strip_prefix('+').or_else(|| digits.strip_prefix("00"));
+    let digits = international.unwrap_or(&digits);
+    let mut plans = PLANS.get(country.code()).into_iter().chain(PLANS.values());
+    let plan = plans.find(|it| digits.starts_with(it.calling_code))?;
+    let national = plan.after_redundant_prefix(&digits[plan.calling_code.len()..])?;
+    if international.is_none() && (plan.country != country || !plan.is_mobile(national)) {
+        return None;
+    }
+    super::phone(&Zeroizing::new(["+", plan.calling_code, national].concat())).ok()
+}
+
+/// As [`phone`], but refuses a prefix after the calling code.
+fn as_written(raw: &str, country: Country) -> Result<Zeroizing<String>, IdentifierError> {
     let refusal = |fault| IdentifierError::Foreign { id_type: IdType::Phone, country, fault };
     let in_country = |error| match error {
         IdentifierError::Length { length, .. } => refusal(NumberFault::Length(length)),
@@ -78,9 +103,9 @@ pub(super) fn national_part(text: &str, country: Country) -> Option<&str> {
 }
 
 impl Country {
-    /// Whether a text can be a mobile number of this country. Always false for China.
+    /// Whether a text is a correctly written mobile number of this country. Always false for China.
     pub fn has_mobile(self, raw: &str) -> bool {
-        phone(raw, self).is_ok_and(|text| {
+        as_written(raw, self).is_ok_and(|text| {
             national_part(&text, self).is_some_and(|number| PLANS[self.code()].is_mobile(number))
         })
     }
@@ -116,6 +141,22 @@ impl NumberingPlan {
         let mut text = room_for(4 + national.len());
         text.extend(["+", self.calling_code, national]);
         Ok(text)
+    }
+
+    /// The national number in the digits after the calling code, if they repeat that code or have a domestic prefix.
+    fn after_redundant_prefix<'a>(&self, digits: &'a str) -> Option<&'a str> {
+        // A single digit too many is more likely a typing error in a number that begins like the code.
+        let repeated = digits.strip_prefix(self.calling_code).filter(|rest| {
+            digits.len() > self.lengths.end() + 1 || self.begins_as_mobile(rest) == Some(true)
+        });
+        let digits = repeated.unwrap_or(digits);
+        let after_trunk = match (self.country, self.trunk_prefix) {
+            (Country::MEXICO, _) => digits.strip_prefix('1'),
+            (_, "") => None,
+            (_, prefix) => digits.strip_prefix(prefix),
+        };
+        let readings = [repeated, after_trunk, self.after_other_prefix(digits)];
+        readings.into_iter().flatten().find(|it| self.is_national(it))
     }
 
     /// What follows a Brazilian carrier's code, or a prefix that Mexico abolished in 2019.

@@ -2,7 +2,7 @@
 
 use zeroize::Zeroizing;
 
-use super::schemes::Scheme;
+use super::schemes::{BVN, PAN, Scheme};
 use super::{Country, IdentifierError, NumberFault, is_date, room_for, typed};
 use crate::IdType;
 
@@ -11,7 +11,33 @@ const SEPARATORS: [char; 9] = [' ', '-', '.', '/', ':', ',', '_', '(', ')'];
 /// Numbers that begin with two letters, such as British and Moroccan ones, have up to this many more characters.
 const MAX_AFTER_SERIES: usize = 7;
 
-/// The country's three letters, a space and the number. A Chinese number stands alone.
+/// Marks a bare number as a Nigerian BVN. A text with its own country or label is returned unchanged.
+pub fn marked_as_bvn(raw: &str) -> String {
+    let is_bare = typed(raw, &SEPARATORS).next().is_some_and(|(_, c)| c.is_ascii_digit());
+    if is_bare { ["NGA ", BVN.label, raw].concat() } else { raw.to_owned() }
+}
+
+/// Whether a labelled PAN or BVN is accepted as another country's number: `PAN` is also Panama's code, and a country
+/// without a scheme takes `BVN` as part of the number. Released versions have stored such tags, so they cannot change.
+pub fn has_misread_label(raw: &str, home: Country) -> bool {
+    if after_label(raw, 0, "PAN").or_else(|| after_label(raw, 0, "BVN")).is_none() {
+        return false;
+    }
+    let Ok(text) = id_number(raw.trim(), home) else { return false };
+    match text.split_once(' ') {
+        Some(("PAN", number)) if number.len() == PAN.width => {
+            id_number(number, Country::INDIA).is_ok()
+        }
+        Some((country, number)) => {
+            country != "NGA"
+                && number.starts_with("BVN")
+                && id_number(number, Country::NIGERIA).is_ok()
+        }
+        None => false,
+    }
+}
+
+/// The country's three letters, a space, the scheme's label and the number. A Chinese number stands alone.
 pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, IdentifierError> {
     let id_type = IdType::IdNumber;
     let (country, skipped) = named_country(raw, home)?.unwrap_or((home, 0));
@@ -25,13 +51,13 @@ pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, I
         });
     }
     let refusal = |fault| IdentifierError::Foreign { id_type, country, fault };
+    let (scheme, skipped) = scheme_of(raw, country, skipped);
     refuse_decimals(raw).map_err(refusal)?;
     if !country.has_distinctive_numbers() && is_date_or_amount(raw, skipped) {
         return Err(refusal(NumberFault::Impossible));
     }
     // Kenyan numbers are printed without punctuation, and nearly any digits are somebody's.
     let separators: &[char] = if country == Country::KENYA { &[' '] } else { &SEPARATORS };
-    let scheme = Scheme::of(country);
     let mut given = room_for(raw.len());
     for (position, c) in typed(raw, separators).filter(|(position, _)| *position > skipped) {
         if !(scheme.allows)(given.len(), c) {
@@ -45,11 +71,39 @@ pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, I
     }
     (scheme.check)(number).map_err(refusal)?;
     let number = number.trim_start_matches('0');
-    let mut text = room_for(4 + scheme.lengths.end());
-    text.extend([country.code(), " "]);
+    let mut text = room_for(4 + scheme.label.len() + scheme.lengths.end());
+    text.extend([country.code(), " ", scheme.label]);
     text.extend((number.len()..scheme.width).map(|_| '0'));
     text.push_str(number);
     Ok(text)
+}
+
+/// The format of the text after `skipped` characters, and how many characters precede the number itself.
+fn scheme_of(raw: &str, country: Country, skipped: usize) -> (&'static Scheme, usize) {
+    let mut rest = typed(raw, &SEPARATORS).filter(|(position, _)| *position > skipped);
+    let after = |label| after_label(raw, skipped, label);
+    match country {
+        Country::NIGERIA => match after("BVN") {
+            Some(skipped) => (&BVN, skipped),
+            None => (Scheme::of(country), after("NIN").unwrap_or(skipped)),
+        },
+        Country::INDIA if rest.next().is_some_and(|(_, c)| c.is_ascii_alphabetic()) => {
+            // The number itself may begin with these letters.
+            let has_label = 1 + rest.count() > PAN.width;
+            (&PAN, if has_label { after("PAN").unwrap_or(skipped) } else { skipped })
+        }
+        _ => (Scheme::of(country), skipped),
+    }
+}
+
+/// How many characters precede the number, if `label` follows the first `skipped` ones.
+fn after_label(raw: &str, skipped: usize, label: &str) -> Option<usize> {
+    let mut rest = typed(raw, &SEPARATORS).filter(|(position, _)| *position > skipped);
+    let letters = rest.by_ref().take(label.len()).map(|(_, c)| c.to_ascii_uppercase());
+    if !letters.eq(label.chars()) {
+        return None;
+    }
+    rest.next().map(|(position, _)| position - 1)
 }
 
 /// Refuses a number that a program has written as a float. Without its point, 2345678.0 would be somebody else's.

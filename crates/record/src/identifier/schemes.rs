@@ -1,4 +1,4 @@
-//! The formats of identity numbers outside China, one for each country.
+//! The formats of identity numbers outside China.
 //!
 //! A format may come to accept more numbers. The text of an accepted number must never change, because it is tagged.
 
@@ -10,6 +10,8 @@ use super::{Country, NumberFault, is_date, room_for};
 pub(super) struct Scheme {
     /// What a refusal says was expected.
     pub description: &'static str,
+    /// What precedes the tagged number, if another format of the country has the same digits.
+    pub label: &'static str,
     pub lengths: RangeInclusive<usize>,
     /// The tagged number has leading zeros up to this length, and no others.
     pub width: usize,
@@ -23,7 +25,14 @@ type Checked = Result<(), NumberFault>;
 
 static SCHEMES: [(Country, Scheme); 6] = [
     (Country::INDONESIA, Scheme::digits("a NIK of Indonesia (16 digits)", 16, nik)),
-    (Country::INDIA, Scheme::digits("an Aadhaar number of India (12 digits)", 12, aadhaar)),
+    (
+        Country::INDIA,
+        Scheme::digits(
+            "an Aadhaar number of India (12 digits) or a PAN (5 letters, 4 digits, 1 letter)",
+            12,
+            aadhaar,
+        ),
+    ),
     (Country::BRAZIL, Scheme::digits("a CPF of Brazil (11 digits)", 11, cpf)),
     (
         Country::MEXICO,
@@ -33,7 +42,10 @@ static SCHEMES: [(Country, Scheme); 6] = [
         },
     ),
     // Sources disagree on whether a NIN has a check digit, so none is required.
-    (Country::NIGERIA, Scheme::digits("a NIN of Nigeria (11 digits)", 11, serial)),
+    (
+        Country::NIGERIA,
+        Scheme::digits("a NIN of Nigeria (11 digits), or BVN followed by 11 digits", 11, serial),
+    ),
     (
         Country::KENYA,
         Scheme {
@@ -43,8 +55,15 @@ static SCHEMES: [(Country, Scheme); 6] = [
     ),
 ];
 
+/// India's Permanent Account Number.
+pub(super) static PAN: Scheme = Scheme { allows: pan_allows, ..Scheme::digits("a PAN", 10, pan) };
+
+/// Nigeria's Bank Verification Number.
+pub(super) static BVN: Scheme = Scheme { label: "BVN ", ..Scheme::digits("a BVN", 11, serial) };
+
 static PLAIN: Scheme = Scheme {
     description: "4 to 24 letters and digits",
+    label: "",
     lengths: 4..=24,
     width: 0,
     allows: |_, c| c.is_ascii_alphanumeric(),
@@ -63,6 +82,7 @@ impl Scheme {
     const fn digits(description: &'static str, width: usize, check: fn(&str) -> Checked) -> Self {
         Self {
             description,
+            label: "",
             lengths: width..=width,
             width,
             allows: |_, c| c.is_ascii_digit(),
@@ -113,6 +133,17 @@ fn aadhaar(number: &str) -> Checked {
         rotation % 5 + if (left < 5) == (right < 5) { 0 } else { 5 }
     });
     require(product == 0, NumberFault::CheckDigit)
+}
+
+const fn pan_allows(index: usize, c: char) -> bool {
+    if matches!(index, 5..=8) { c.is_ascii_digit() } else { c.is_ascii_alphabetic() }
+}
+
+/// The fourth letter is the type of holder, such as P for a person, which rules out masked numbers and ABCDE1234F.
+/// The last letter is a check character, but its formula is not published.
+fn pan(number: &str) -> Checked {
+    require("ABCFGHJKLPT".contains(&number[3..4]), NumberFault::Impossible)?;
+    serial(number)
 }
 
 /// Each of the last two digits checks all before it, modulo 11, with weights from 2 on the right.

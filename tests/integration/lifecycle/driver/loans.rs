@@ -101,12 +101,32 @@ impl Driver<'_> {
                 {
                     return Ok(Answer::Done);
                 }
+                let request = self.with_invalid_phone(loan.0, request).await;
                 Ok(match self.report_loans(loan.0, request).await?[0] {
                     Answer::Done if self.op == Op::AddPassport(loan) => self.expected,
                     answer => answer,
                 })
             }
             Api::Statements => self.derive_statements(loan, report, as_of).await,
+        }
+    }
+
+    /// Adds an invalid phone to a repayment, if the node would accept that. The model expects no difference.
+    async fn with_invalid_phone(
+        &self,
+        lender: Lender,
+        request: v1::ReportLoansRequest,
+    ) -> v1::ReportLoansRequest {
+        if !matches!(self.op, Op::Report(..)) || request.loans[0].status() != LoanStatus::Settled {
+            return request;
+        }
+        let mut changed = request.clone();
+        let by = Some(v1::identifier::By::Value("12".to_owned()));
+        let phone = v1::Identifier { id_type: v1::IdType::Phone.into(), by };
+        changed.loans[0].borrower.get_or_insert_default().identifiers.push(phone);
+        match LoansClient::new(self.channel(lender)).preview_loans(changed.clone()).await {
+            Ok(preview) if preview.get_ref().outcomes[0].result() == LoanResult::Applied => changed,
+            _ => request,
         }
     }
 

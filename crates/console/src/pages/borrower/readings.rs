@@ -66,7 +66,9 @@ impl Readings {
 fn is_certain(id: &Normalised, text: &str) -> bool {
     let has_scheme =
         id.foreign_number().is_none() || id.reveal()[..3].parse().is_ok_and(Country::has_scheme);
-    has_scheme && text.chars().filter(|it| it.is_numeric()).count() >= MIN_CERTAIN_DIGITS
+    let is_short = id.reveal().starts_with(Country::KENYA.code())
+        && text.chars().filter(|it| it.is_numeric()).count() < MIN_CERTAIN_DIGITS;
+    has_scheme && !is_short
 }
 
 #[cfg(test)]
@@ -86,6 +88,8 @@ mod tests {
             ("ID", "9901015503900001", &[IdNumber]),
             ("ID", "0812-0000-0012", &[Phone]),
             ("ID", "5555555555554444", &[]),
+            ("IN", "ZZZPZ0001Z", &[IdNumber]),
+            ("NG", "BVN 99000000901", &[IdNumber]),
             ("KE", "99000002", &[IdNumber]),
             ("KE", "0700 000002", &[Phone]),
             ("NG", "08030000001", &[IdNumber, Phone]),

@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 
 use interlock_engine::local::{IdentifierTags, MAX_WHY_BYTES};
 use interlock_record::characters::ascii_form;
-use interlock_record::{Country, IdType, Normalised, normalise_in};
+use interlock_record::{Country, IdType, Normalised, marked_as_bvn, normalise_in};
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 use zeroize::Zeroizing;
@@ -134,10 +134,15 @@ impl Resolver {
         let candidates =
             [(IdType::IdNumber, self.country.number_lengths()), (IdType::Phone, PHONE_LENGTHS)];
         candidates.into_iter().find_map(|(id_type, lengths)| {
-            let parts = lengths.filter(|it| *it >= least).flat_map(|it| parts(folded, it));
-            let mut values =
-                parts.filter_map(|part| normalise_in(self.country, id_type, part, self.rules).ok());
-            values.any(|value| self.belongs_to(&value, borrower)).then_some(id_type)
+            let mut parts = lengths.filter(|it| *it >= least).flat_map(|it| parts(folded, it));
+            let is_own = |text: &str| {
+                normalise_in(self.country, id_type, text, self.rules)
+                    .is_ok_and(|value| self.belongs_to(&value, borrower))
+            };
+            let may_be_bvn = self.country == Country::NIGERIA && id_type == IdType::IdNumber;
+            let is_own_bvn =
+                |text: &str| may_be_bvn && is_own(&Zeroizing::new(marked_as_bvn(text)));
+            parts.any(|part| is_own(part) || is_own_bvn(part)).then_some(id_type)
         })
     }
 }

@@ -6,7 +6,9 @@ use std::sync::{Arc, OnceLock};
 
 use interlock_engine::ledger::rows::CustomerRow;
 use interlock_engine::replica::CustomerIdentifier;
-use interlock_record::{Country, IdType, Placeholders, SubjectTag, Time, may_be_foreign_mobile};
+use interlock_record::{
+    Country, IdType, Placeholders, SubjectTag, Time, has_misread_label, may_be_foreign_mobile,
+};
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::Status;
 
@@ -73,6 +75,10 @@ impl ReadContext {
         let mut phones = names.raw.iter().filter(|(id_type, _)| *id_type == v1::IdType::Phone);
         if !self.is_country_set && phones.any(|(_, raw)| may_be_foreign_mobile(raw)) {
             warning::note_input(Tolerated::LocalPhone);
+        }
+        let mut numbers = names.raw.iter().filter(|(id_type, _)| *id_type == v1::IdType::IdNumber);
+        if numbers.any(|(_, raw)| has_misread_label(raw, self.country)) {
+            warning::note_input(Tolerated::MisreadLabel);
         }
         let references = std::mem::take(&mut names.customers);
         let (mut customers, mut required) = (BTreeMap::new(), RequiredPeppers::default());

@@ -14,6 +14,10 @@ fn a_number_with_its_country_is_the_same_at_every_node() {
         ("CHN", "110105491231002", "11010519491231002X"),
         ("IDN", "99.0101.550390.0001", "IDN 9901015503900001"),
         ("IND", "2341 2341 2346", "IND 234123412346"),
+        ("IND", "zzzpz 0001 z", "IND ZZZPZ0001Z"),
+        ("IND", "PANPZ0001Z", "IND PANPZ0001Z"),
+        ("NGA", "bvn: 0990-000-0001", "NGA BVN 09900000001"),
+        ("NGA", "NIN09900000001", "NGA 09900000001"),
         ("KEN", "990001", "KEN 00990001"),
         ("MEX", "boxw310820hnerxn09", "MEX BOXW310820HNERXN09"),
         ("BRA", "390.533.447-05", "BRA 39053344705"),
@@ -49,10 +53,51 @@ fn spellings_that_would_get_another_tag_are_refused() {
         (Country::KENYA, IdType::IdNumber, "9900002.0"),
         (Country::CHINA, IdType::IdNumber, "PHL 9900002,00"),
         (Country::INDONESIA, IdType::Phone, "8120000012.0"),
-        (Country::KENYA, IdType::Phone, "+62 0812 0000 0012"),
-        (Country::INDIA, IdType::Phone, "+91 91 91000 00001"),
+        (Country::INDONESIA, IdType::Phone, "6208120000012.0"),
+        (Country::NIGERIA, IdType::Phone, "+234 0803 000 001"),
+        (Country::KENYA, IdType::Phone, "2340803 000 0001"),
+        (Country::KENYA, IdType::Phone, "+39 (0)347 000 0001"),
+        (Country::BRAZIL, IdType::Phone, "+55 55 99300 00001"),
+        (Country::NIGERIA, IdType::IdNumber, "BVN 990,000,001.25"),
+        (Country::INDIA, IdType::IdNumber, "XXXXX0001X"),
     ] {
         assert!(normalise_in(home, id_type, raw, 1).is_err(), "{raw}");
+    }
+}
+
+#[test]
+fn a_prefix_after_the_calling_code_is_dropped() {
+    for (home, raw, tagged) in [
+        ("NG", "+234 0803 000 0001", "+2348030000001"),
+        ("NG", "23408030000001", "+2348030000001"),
+        ("NG", "00234 234 0803 000 0001", "+2348030000001"),
+        ("KE", "+62 0812 0000 0012", "+6281200000012"),
+        ("IN", "+91 91 91000 00001", "+919100000001"),
+        ("MX", "+52 044 55 0000 0001", "+525500000001"),
+        ("BR", "+55 021 11 90000-0001", "+5511900000001"),
+        ("HU", "+36 06 20 000 0001", "+36200000001"),
+        ("KZ", "+7 8 700 000 0001", "+77000000001"),
+        // Released nodes accept these two as written.
+        ("KE", "+44 07700 900001", "+4407700900001"),
+        ("CN", "+234 0803 000 0001", "+23408030000001"),
+    ] {
+        let id = normalise_in(home.parse().expect("a country"), IdType::Phone, raw, 1);
+        assert_eq!(id.expect(raw).reveal(), tagged);
+    }
+}
+
+#[test]
+fn a_misread_label_keeps_its_released_tag() {
+    for (home, raw, tagged, is_misread) in [
+        ("IN", "PAN ZZZPZ1234Z", "PAN ZZZPZ1234Z", true),
+        ("GH", "BVN 99000000901", "GHA BVN99000000901", true),
+        ("IN", "PAN 8-990-0001", "PAN 89900001", false),
+        ("IN", "IND PAN ZZZPZ1234Z", "IND ZZZPZ1234Z", false),
+        ("NG", "BVN 99000000901", "NGA BVN 99000000901", false),
+    ] {
+        let home = home.parse().expect("a country");
+        assert_eq!(normalise_in(home, IdType::IdNumber, raw, 1).expect(raw).reveal(), tagged);
+        assert_eq!(has_misread_label(raw, home), is_misread, "{raw}");
     }
 }
 
@@ -126,8 +171,8 @@ proptest::proptest! {
     }
 
     #[test]
-    fn an_international_phone_never_gets_a_second_tag(
-        raw in "(\\+|00)(86|62|91|254|52|55|234|39)[01]?[0-9]{8,11}",
+    fn an_international_phone_without_a_prefix_has_one_tag(
+        raw in "(\\+|00)(86|62|91|254|52|55|234|39)[3478][0-9]{7,11}",
     ) {
         for id in homes().filter_map(|home| normalise_in(home, IdType::Phone, &raw, 1).ok()) {
             assert_eq!(Ok(id.text), phone(&raw));

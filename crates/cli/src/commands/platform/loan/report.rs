@@ -60,8 +60,8 @@ pub(crate) struct Report {
     #[arg(long, requires = "granted_at")]
     record_activity: bool,
     /// When the loan was granted. The node uses it to find the loan's application check.
-    #[arg(long, value_name = "TIME", value_parser = times::since)]
-    granted_at: Option<Moment>,
+    #[arg(long, value_name = "TIME")]
+    granted_at: Option<String>,
     /// The --case-ref of the application that led to the loan. It never leaves this node.
     #[arg(long, value_name = "TEXT")]
     application: Option<String>,
@@ -177,6 +177,19 @@ impl Report {
         Err(Failure::new(Exit::Refused, message).into())
     }
 
+    /// Parses `--granted-at`. A repayment or withdrawal is sent without an unreadable date.
+    fn grant_date(&self) -> Result<Option<Moment>, Failure> {
+        let ends_flag =
+            matches!(self.status, Status::Current | Status::Settled | Status::ReportedInError);
+        match self.granted_at.as_deref().map(times::since).transpose() {
+            Err(why) if ends_flag && !self.correction && !self.backfill => {
+                say(&format!("--granted-at is ignored: {why}"));
+                Ok(None)
+            }
+            parsed => parsed.map_err(|why| Failure::usage(format!("--granted-at: {why}"))),
+        }
+    }
+
     fn item(&self) -> anyhow::Result<v1::LoanReport> {
         let status = match self.status {
             Status::Current => v1::LoanStatus::Current,
@@ -199,7 +212,7 @@ impl Report {
             days_overdue: self.days_overdue.unwrap_or_default(),
             applied_measure: self.applied_measure.map(wire),
             record_activity: self.record_activity,
-            granted_at: self.granted_at.map(|at| timestamp(at.told("--granted-at"))),
+            granted_at: self.grant_date()?.map(|at| timestamp(at.told("--granted-at"))),
             application: self.application.clone().unwrap_or_default(),
             correction: self.correction,
             new_facts: self.new_facts,

@@ -1,0 +1,108 @@
+//! Accepts a repayment without the invalid fields that it does not need, so that nobody who has paid stays flagged.
+//! A withdrawal as `REPORTED_IN_ERROR` is treated alike.
+//! A field that may contradict the repayment, such as the overdue amount, is never ignored.
+
+use interlock_engine::replica::LoanReport;
+use interlock_record::{IdType, SubjectTag};
+use interlock_wire::{first_violation, v1};
+use tonic::Status;
+
+use super::super::borrower::{Resolver, wipe_borrowers};
+use super::super::diagnostics::Gap;
+use super::super::{LoansService, read_store};
+
+/// A copy of a repayment's borrower, because validation consumes the raw identifiers. It is wiped on drop.
+pub(super) struct RawBorrower(v1::Borrower);
+
+impl RawBorrower {
+    pub(super) fn of_repayment(item: &v1::LoanReport) -> Option<Self> {
+        use v1::LoanStatus::{Current, ReportedInError, Settled};
+        let ends_flag = matches!(item.status(), Current | Settled | ReportedInError);
+        if ends_flag { item.borrower.clone().map(Self) } else { None }
+    }
+}
+
+impl Drop for RawBorrower {
+    fn drop(&mut self) {
+        wipe_borrowers([&mut self.0]);
+    }
+}
+
+impl LoansService {
+    /// Validates a refused repayment again without its invalid fields. Returns `None` if the refusal stands.
+    pub(super) async fn read_repayment(
+        &self,
+        resolver: &Resolver,
+        item: &mut v1::LoanReport,
+        borrower: Option<RawBorrower>,
+        refusal: &Status,
+    ) -> Result<Option<(LoanReport, Option<Gap>)>, Status> {
+        let Some(mut borrower) = borrower else { return Ok(None) };
+        let shares_running_loan = item.record_activity && item.status() == v1::LoanStatus::Current;
+        let mut field = invalid_field(refusal);
+        let (report, gap) = loop {
+            if remove_field(&field, item, &mut borrower.0).is_none() {
+                return Ok(None);
+            }
+            item.borrower = Some(borrower.0.clone());
+            match self.read_report(resolver, ("loans", 0), item) {
+                Ok(valid) => break valid,
+                Err(status) => field = invalid_field(&status),
+            }
+        };
+        let this = self.clone();
+        let number = item.loan.clone();
+        let stored = read_store(move || this.loan(number)).await?;
+        let is_unambiguous = match stored.and_then(|it| SubjectTag::from_slice(&it.subject)) {
+            Some(tag) => report.borrower.iter().any(|it| it.all.contains(&tag)),
+            // The first report that shares a running loan is a grant, not a repayment.
+            None => report.borrower[0].is_document() && !shares_running_loan,
+        };
+        Ok(is_unambiguous.then_some((report, gap)))
+    }
+}
+
+/// Adds the refusal that the whole report would have had to the outcome, as a warning.
+pub(super) fn add_warning(outcome: &mut v1::LoanOutcome, refusal: &Status) {
+    if outcome.why.is_empty() {
+        let field = invalid_field(refusal);
+        outcome.why_diagnostic = Some(v1::DiagnosticCode::LoanFieldIgnored.with("field", field));
+    } else {
+        outcome.why += "; also, ";
+    }
+    outcome.why += "invalid fields that this report does not need are ignored: ";
+    outcome.why += refusal.message();
+}
+
+/// The path of the first invalid field, such as `loans[0].granted_at`.
+fn invalid_field(refusal: &Status) -> String {
+    first_violation(refusal).and_then(|mut it| it.args.remove("field")).unwrap_or_default()
+}
+
+/// Returns `None` if the field is needed. A correction needs its documents and date, because omitting them retracts them.
+fn remove_field(path: &str, item: &mut v1::LoanReport, borrower: &mut v1::Borrower) -> Option<()> {
+    match path.split_once('.')?.1 {
+        "application" => item.application.clear(),
+        "notice_ref" => item.notice_ref.clear(),
+        "rule_version" => item.rule_version.clear(),
+        "balance" if item.status() != v1::LoanStatus::Settled => item.balance.clear(),
+        "granted_at" if !item.correction => {
+            item.granted_at = None;
+            item.record_activity = false;
+        }
+        field => {
+            let (index, _) = field.strip_prefix("borrower.identifiers[")?.split_once(']')?;
+            let index =
+                index.parse::<usize>().ok().filter(|it| *it < borrower.identifiers.len())?;
+            let removed = borrower.identifiers.remove(index);
+            let is_optional = IdType::try_from(removed.id_type())
+                .is_ok_and(|it| !(item.correction && it.is_document()));
+            wipe_borrowers([&mut v1::Borrower {
+                identifiers: vec![removed],
+                ..Default::default()
+            }]);
+            return is_optional.then_some(());
+        }
+    }
+    Some(())
+}

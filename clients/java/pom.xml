@@ -36,7 +36,6 @@
     <hikari.version>6.3.3</hikari.version>
     <!-- The newest that run on Java 17 and Maven 3.8. -->
     <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
-    <error-prone.version>2.42.0</error-prone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
   </properties>
 
@@ -102,9 +101,9 @@
           <version>3.14.1</version>
           <configuration>
             <showWarnings>true</showWarnings>
-            <failOnWarning>true</failOnWarning>
             <compilerArgs>
-              <arg>-Xlint:all</arg>
+              <!-- Newer JDKs warn that release 8 is obsolete. -->
+              <arg>-Xlint:all,-options</arg>
             </compilerArgs>
           </configuration>
           <executions>
@@ -179,19 +178,34 @@
             </googleJavaFormat>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <!-- For clients/java/test. A new JDK may add warnings or break the formatter, which must not fail a user's build. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>short</id>
       <activation>

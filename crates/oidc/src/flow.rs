@@ -10,10 +10,9 @@ use oauth2::basic::{
     BasicTokenType,
 };
 use oauth2::{
-    AuthUrl, AuthorizationCode, ClientId, ClientSecret, CsrfToken, EndpointNotSet, EndpointSet,
-    ExtraTokenFields, PkceCodeChallenge, PkceCodeVerifier, RedirectUrl, RefreshToken,
-    RequestTokenError, RevocationUrl, Scope, StandardRevocableToken, StandardTokenResponse,
-    TokenResponse as _, TokenUrl,
+    AccessToken, AuthUrl, AuthorizationCode, ClientId, ClientSecret, CsrfToken, EndpointNotSet,
+    EndpointSet, PkceCodeChallenge, PkceCodeVerifier, RedirectUrl, RefreshToken, RequestTokenError,
+    RevocationUrl, Scope, StandardRevocableToken, TokenResponse, TokenUrl,
 };
 use serde::{Deserialize, Serialize};
 
@@ -70,15 +69,41 @@ pub struct Grant {
     claims: Claims,
 }
 
+/// The token endpoint's answer. It leaves out the unused `expires_in` and `scope`, whose types vary
+/// between providers: Entra's v1 endpoints send the number as a string.
 #[derive(Debug, Serialize, Deserialize)]
-struct IdTokenField {
+struct Tokens {
+    access_token: AccessToken,
+    token_type: BasicTokenType,
+    refresh_token: Option<RefreshToken>,
     /// A renewal may omit it (OIDC Core, 12.2).
     id_token: Option<String>,
 }
 
-impl ExtraTokenFields for IdTokenField {}
+impl TokenResponse for Tokens {
+    type TokenType = BasicTokenType;
 
-type Tokens = StandardTokenResponse<IdTokenField, BasicTokenType>;
+    fn access_token(&self) -> &AccessToken {
+        &self.access_token
+    }
+
+    fn token_type(&self) -> &BasicTokenType {
+        &self.token_type
+    }
+
+    fn expires_in(&self) -> Option<Duration> {
+        None
+    }
+
+    fn refresh_token(&self) -> Option<&RefreshToken> {
+        self.refresh_token.as_ref()
+    }
+
+    fn scopes(&self) -> Option<&Vec<Scope>> {
+        None
+    }
+}
+
 type Client<Endpoint = EndpointSet> = oauth2::Client<
     BasicErrorResponse,
     Tokens,
@@ -278,7 +303,7 @@ impl Grant {
 }
 
 fn id_token(tokens: &Tokens) -> Result<Option<(String, Claims)>, Error> {
-    let text = tokens.extra_fields().id_token.as_ref().filter(|text| !text.is_empty());
+    let text = tokens.id_token.as_ref().filter(|text| !text.is_empty());
     let Some(text) = text else { return Ok(None) };
     Ok(Some((text.clone(), IdToken::parse(text)?.unverified_claims()?)))
 }

@@ -66,7 +66,11 @@ export async function startProvider() {
         if (!token || context.status !== 200) return;
         if (context.oidc.route === "revocation" && !token.consumed) provider.revoked.push(token.accountId);
         const { backdating, onRenewal } = provider.accounts.get(token.accountId);
-        if (backdating && context.oidc.route === "token") context.body.id_token = backdate(context.body.id_token, backdating);
+        if (backdating && context.oidc.route === "token") {
+          context.body.id_token = backdate(context.body.id_token, backdating);
+          // Entra's v1 endpoints also send this number as a string.
+          context.body.expires_in = String(context.body.expires_in);
+        }
         if (context.oidc.params.grant_type === "refresh_token") onRenewal?.(context);
       });
     },

@@ -4,11 +4,11 @@ use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::Path;
 
 use interlock_files::SecretAccess;
-use rustix::fs::Mode;
+use rustix::fs::{Mode, RawMode};
 
 use crate::StoreError;
 
-const UMASK: u32 = 0o077;
+const UMASK: RawMode = 0o077;
 const DIRECTORY: u32 = 0o700;
 const FILE: u32 = 0o600;
 

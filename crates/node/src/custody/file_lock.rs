@@ -6,11 +6,10 @@
 
 use std::fs::File;
 use std::io::{self, Read as _};
-use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use rustix::fs::{FlockOperation, flock, major, minor};
+use rustix::fs::{FlockOperation, flock, fstat, major, minor};
 use rustix::io::Errno;
 
 /// How long to wait for a lock: after a restart the process before may still be ending. Shorter than
@@ -106,9 +105,9 @@ fn lock_within(wait: Duration, file: &File, path: &Path) -> Result<(), LockError
 
 /// The process that holds the lock of a file, in words.
 fn holder_of(file: &File) -> String {
-    let process = file.metadata().ok().and_then(|file| {
-        let device = (major(file.dev()), minor(file.dev()));
-        (0..MAX_SEARCHES).find_map(|_| process_in(&read_locks().ok()?, device, file.ino()))
+    let process = fstat(file).ok().and_then(|file| {
+        let device = (major(file.st_dev), minor(file.st_dev));
+        (0..MAX_SEARCHES).find_map(|_| process_in(&read_locks().ok()?, device, file.st_ino))
     });
     let Some(process) = process else {
         return "a process that this system does not show (in another container, or on another \

@@ -3,9 +3,9 @@
 
 use std::panic::PanicHookInfo;
 
-use rustix::process::{
-    DumpableBehavior, Resource, Rlimit, getrlimit, set_dumpable_behavior, setrlimit,
-};
+#[cfg(target_os = "linux")]
+use rustix::process::{DumpableBehavior, set_dumpable_behavior};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 /// The crates that may log at `debug` and `trace`: the project's own, which quote no data.
 /// Libraries, above all those of the transport, may print what they carry, so they log up to
@@ -22,12 +22,13 @@ pub fn may_be_logged(target: &str, level: tracing::Level) -> bool {
     level <= tracing::Level::INFO || DETAILED_LOGS.iter().any(ours)
 }
 
-/// Forbids core dumps of this process, and other processes of its user to read its memory.
+/// Forbids core dumps of this process. On Linux, other processes of its user cannot read its memory either.
 ///
 /// # Errors
 /// When the system refuses.
 pub fn forbid_core_dumps() -> std::io::Result<()> {
     // The limit alone does not bind a handler that the system pipes dumps to.
+    #[cfg(target_os = "linux")]
     set_dumpable_behavior(DumpableBehavior::NotDumpable)?;
     let maximum = getrlimit(Resource::Core).maximum;
     setrlimit(Resource::Core, Rlimit { current: Some(0), maximum })?;
@@ -39,6 +40,7 @@ pub fn forbid_core_dumps() -> std::io::Result<()> {
 /// # Errors
 /// When the system refuses.
 pub fn allow_core_dumps() -> std::io::Result<()> {
+    #[cfg(target_os = "linux")]
     set_dumpable_behavior(DumpableBehavior::Dumpable)?;
     let maximum = getrlimit(Resource::Core).maximum;
     setrlimit(Resource::Core, Rlimit { current: maximum, maximum })?;

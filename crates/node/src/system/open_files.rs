@@ -14,6 +14,8 @@ const PEERS_PART: u64 = 8;
 const HANDSHAKES_PART: u64 = 16;
 /// What a member has open at this node: a stream, a pull, and one more while it connects anew.
 const CONNECTIONS_A_MEMBER: usize = 3;
+/// macOS reports no hard limit, but may refuse a soft limit above this. Linux always has a hard limit.
+const MACOS_OPEN_MAX: u64 = 10_240;
 
 /// With fewer, the databases and the listeners have to make do with less.
 pub const ENOUGH_OPEN_FILES: u64 = 16_384;
@@ -29,8 +31,9 @@ pub fn most_open_files() -> u64 {
 /// When the system refuses.
 pub fn raise_limit() -> std::io::Result<()> {
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
-    if current != maximum {
-        setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum })?;
+    let wanted = maximum.unwrap_or(MACOS_OPEN_MAX);
+    if current.is_some_and(|current| current < wanted) {
+        setrlimit(Resource::Nofile, Rlimit { current: Some(wanted), maximum })?;
     }
     Ok(())
 }

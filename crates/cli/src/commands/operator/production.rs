@@ -9,6 +9,8 @@ use interlock_node::config::RequiredField;
 use interlock_record::Country;
 use toml_edit::{DocumentMut, Value};
 
+use crate::exit::Failure;
+
 /// The released default. The manual avoids it, because Prometheus' node exporter has the same port.
 pub(super) const METRICS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9100);
 /// The brake's initial threshold, per hour.
@@ -173,6 +175,16 @@ pub(super) static SETTINGS: &[Setting] = &[
     },
 ];
 
+/// Refuses `--production` for a real node on macOS, where the store is built without `F_FULLFSYNC`.
+pub(super) fn check_system(os: &str) -> Result<(), Failure> {
+    if os == "macos" {
+        return Err(Failure::usage(
+            "--production needs Linux: on macOS, a power cut can lose acknowledged writes. To evaluate the production settings, run: interlock dev --production",
+        ));
+    }
+    Ok(())
+}
+
 /// The settings that a configuration lacks.
 pub(super) fn missing(config: &Config) -> Vec<&'static Setting> {
     SETTINGS.iter().filter(|setting| !(setting.is_met)(config)).collect()
@@ -215,6 +227,12 @@ fn requires(config: &Config, field: RequiredField) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn macos_is_for_evaluation_only() {
+        assert!(check_system("linux").is_ok());
+        assert!(check_system("macos").is_err());
+    }
 
     #[test]
     fn the_guide_lists_every_production_setting() {

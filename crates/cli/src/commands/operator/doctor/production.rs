@@ -11,7 +11,7 @@ use super::site::Site;
 use super::users::Users;
 use crate::chain::Chain;
 use crate::commands::operator::membership::node_of;
-use crate::commands::operator::production::{METRICS, SettingInputs, missing};
+use crate::commands::operator::production::{METRICS, SettingInputs, check_system, missing};
 use crate::file::directory_of;
 use crate::manual;
 use crate::output::quoted;
@@ -21,7 +21,8 @@ const REQUIRED_CHECKS: [&str; 2] = ["GOVERNANCE_KEY", "BORROWER_CONTACT"];
 
 /// Adds to the findings of the ordinary checks.
 pub(super) async fn check(path: &Path, findings: &mut Vec<Finding>) -> anyhow::Result<()> {
-    // They have already reported an invalid configuration.
+    check_system(std::env::consts::OS)?;
+    // The ordinary checks have already reported an invalid configuration.
     let Ok(config) = Config::load(path) else { return Ok(()) };
     for finding in &mut *findings {
         if finding.state == State::Warning && REQUIRED_CHECKS.contains(&finding.check) {

@@ -1,13 +1,13 @@
 //! Who runs the doctor, and as whom the node runs.
 
-use std::ffi::CString;
 use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use interlock_node::Config;
 use interlock_node::config::{FileUse, find_program};
-use nix::unistd::{Gid, Uid, User, getgrouplist, getgroups};
+use nix::unistd::{Gid, Uid, User};
+use rustix::process::{getegid, getgroups};
 
 pub(super) const ROOT: u32 = 0;
 
@@ -35,8 +35,7 @@ impl Account {
         let Ok(Some(user)) = User::from_uid(Uid::from_raw(uid)) else {
             return Self { uid, name: uid.to_string(), groups: Vec::new() };
         };
-        let name = CString::new(user.name.as_str()).unwrap_or_default();
-        let groups = getgrouplist(&name, user.gid).unwrap_or_else(|_| vec![user.gid]);
+        let groups = groups_of(&user);
         Self { uid, name: user.name, groups: groups.into_iter().map(Gid::as_raw).collect() }
     }
 
@@ -87,8 +86,8 @@ impl Users {
         let mut node = Account::of(uid.unwrap_or(own));
         if node.uid == own {
             // A container's groups are not in the user database.
-            let groups = getgroups().into_iter().flatten().chain([Gid::effective()]);
-            node.groups.extend(groups.map(Gid::as_raw));
+            let groups = getgroups().into_iter().flatten().chain([getegid()]);
+            node.groups.extend(groups.map(rustix::process::Gid::as_raw));
         }
         Self { own, node }
     }
@@ -129,6 +128,18 @@ pub(super) fn as_user(user: &Account, own: u32, command: &str) -> String {
         }
         _ => format!("sudo -u {name} {command}"),
     }
+}
+
+#[cfg(not(target_os = "macos"))]
+fn groups_of(user: &User) -> Vec<Gid> {
+    let name = std::ffi::CString::new(user.name.as_str()).unwrap_or_default();
+    nix::unistd::getgrouplist(&name, user.gid).unwrap_or_else(|_| vec![user.gid])
+}
+
+/// Only the primary group, because `nix` cannot list the others on macOS.
+#[cfg(target_os = "macos")]
+fn groups_of(user: &User) -> Vec<Gid> {
+    vec![user.gid]
 }
 
 #[cfg(test)]

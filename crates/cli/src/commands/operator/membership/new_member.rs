@@ -19,7 +19,7 @@ use super::questions::answer;
 use super::values;
 use crate::commands::governance::charter::{MemberLine, QuotaLine};
 use crate::commands::operator::production::{
-    BRAKE_CUSTOMERS, METRICS, SETTINGS, SettingInputs, missing,
+    BRAKE_CUSTOMERS, METRICS, SETTINGS, SettingInputs, check_system, missing,
 };
 use crate::exit::{Failure, say};
 use crate::file::read_text;
@@ -187,6 +187,7 @@ impl MemberArgs {
         if !self.production {
             return Ok(());
         }
+        check_system(std::env::consts::OS)?;
         let absent = [
             self.governance_key.is_none().then_some("--governance-key FILE"),
             self.recovery_key.is_none().then_some("--recovery-key FILE"),
@@ -215,6 +216,9 @@ impl MemberArgs {
 
     /// Refuses production options that an existing node would silently ignore.
     pub(super) fn check_existing(&self, files: &NodeFiles) -> Result<(), Failure> {
+        if self.production {
+            check_system(std::env::consts::OS)?;
+        }
         let lacks_settings =
             || Config::load(&files.config()).is_ok_and(|it| !missing(&it).is_empty());
         let ignored = [

@@ -8,6 +8,8 @@ profile=dev portable=no BUILD_DIR=$CARGO_TARGET_DIR/debug
 
 say() { printf '%s\n' "$*" >&2; }
 die() { say "$(basename "$0"): $*"; exit 1; }
+# macOS runs only scripts/demo and scripts/cargo. What they call here must work with bash 3.2 and without GNU tools.
+is_macos() { [ "$(uname -s)" = Darwin ]; }
 
 # note_skip TEST REASON: reports a test that cannot run here. scripts/test lists these at its end.
 note_skip() {
@@ -19,8 +21,10 @@ note_skip() {
 # it can, else says what is missing.
 need_tools() {
     need_compilers "$@"
-    # RocksDB's bindings are generated with libclang.
-    if ! has_libclang; then
+    # RocksDB's bindings are generated with libclang. On macOS, it comes with the compilers.
+    if is_macos; then
+        xcode-select --print-path >/dev/null 2>&1 || die "missing: Apple's command line tools. Run: xcode-select --install"
+    elif ! has_libclang; then
         [ -z "${LIBCLANG_PATH:-}" ] || die "there is no libclang at LIBCLANG_PATH=$LIBCLANG_PATH"
         install_missing libclang-dev
     fi
@@ -44,7 +48,7 @@ need_compilers() {
         tool=${!name:-}
         [ -z "$tool" ] || command -v "${tool%% *}" >/dev/null || die "there is no program at $name=$tool"
     done
-    for tool in "$@"; do pairs+=("$tool=$tool"); done
+    for tool; do pairs+=("$tool=$tool"); done
     [ -n "${CC:-}" ] || pairs+=('cc=gcc')
     [ -n "${CXX:-}" ] || pairs+=('c++=g++')
     [ -n "${AR:-}" ] || pairs+=('ar=binutils')
@@ -78,7 +82,7 @@ need_packages() {
 }
 
 # install_missing [PACKAGE]...: installs these packages of Debian, or says that they are missing. Servers among them are
-# not started.
+# not started, neither now nor at the next boot.
 install_missing() {
     [ $# -gt 0 ] || return 0
     command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] || die_missing "$@"
@@ -90,17 +94,22 @@ apt_install() (
     # Scripts that run side by side take turns.
     exec 9</var/lib/apt
     flock 9
-    # Debian starts servers unless this program forbids it.
+    # Debian starts servers unless this program forbids it. It forbids nothing to others, in case a kill leaves it behind.
+    export INTERLOCK_INSTALLING=1
     local policy=/usr/sbin/policy-rc.d updated=/var/lib/apt/lists/partial/.interlock-updated
     if [ ! -e $policy ]; then
         trap 'rm -f /usr/sbin/policy-rc.d' EXIT
-        printf '#!/bin/sh\nexit 101\n' >$policy
+        printf '#!/bin/sh\n[ -z "$INTERLOCK_INSTALLING" ] || exit 101\n' >$policy
         chmod 755 $policy
     fi
+    # Debian also enables a new server for the next boot, with a link in this directory.
+    local enabled=/etc/systemd/system/multi-user.target.wants package new_links=()
+    for package; do [ -L "$enabled/$package.service" ] || new_links+=("$enabled/$package.service"); done
     # Package lists that have worked within the last hour are not downloaded again.
     local is_updated=no
     [ -n "$(find $updated -mmin -60 2>/dev/null)" ] || { apt-get update -qq && is_updated=yes; }
     if DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" 9<&-; then
+        rm -f "${new_links[@]}"
         [ $is_updated = no ] || touch $updated
     else
         rm -f $updated
@@ -251,7 +260,7 @@ own_target() (
     mkdir -p "$CARGO_TARGET_DIR"
     # Of two scripts that run side by side, only the first may clean.
     exec 9>"$marker.lock"
-    flock 9
+    is_macos || flock 9
     if [ -d "$BUILD_DIR" ] && [ "$(cat "$marker" 2>/dev/null)" != "$built_for" ]; then
         say "built last for another checkout: our own crates are built again"
         (cd "$ROOT" && cargo clean --profile $profile --locked --quiet -p librocksdb-sys \
@@ -332,11 +341,13 @@ build_forward() (
 
 # build [PACKAGE]...: builds the program, and the binaries of these packages, into $BUILD_DIR.
 build() {
-    local targets=("${release_packages[@]}")
+    local targets=("${release_packages[@]}") binary
+    [ $profile = release ] || targets=(--workspace)
     # With an example, cargo resolves features as it does for tests, so scripts/test reuses all of this build.
-    [ $profile = release ] || targets=(--workspace --example=backend)
-    targets+=(--bin=interlock "${@/#/--bin=}")
-    say "building (the first build takes several minutes)"
+    [ $profile = release ] || is_macos || targets+=(--example=backend)
+    targets+=(--bin=interlock)
+    for binary; do targets+=("--bin=$binary"); done
+    say "building (the first build takes several minutes, and longer on ARM or macOS)"
     (cd "$ROOT" && run_cargo build --profile $profile --locked "${targets[@]}") >&2 || die "the build failed"
     INTERLOCK=$BUILD_DIR/interlock
 }

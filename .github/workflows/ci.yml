@@ -27,8 +27,44 @@ jobs:
           persist-credentials: false
       - run: sudo apt-get update && sudo apt-get install -y g++ libclang-dev curl
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cargo/registry
+            ~/.cache/interlock/target
+          key: readme-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'scripts/rocksdb') }}
       - run: scripts/demo
       - run: scripts/test
+
+  macos:
+    name: The demo on macOS
+    runs-on: macos-15
+    timeout-minutes: 90
+    env:
+      RUSTUP_TOOLCHAIN: "1.95"
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cargo/registry
+            ~/.cache/interlock/target
+          key: macos-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'scripts/rocksdb') }}
+      # Apple's own bash, which is version 3.2.
+      - run: /bin/bash scripts/demo
+
+  advisories:
+    name: Security advisories
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: source scripts/lib.sh && need_deny && cargo deny --locked --all-features check advisories
 
   ci:
     name: Linters, servers, clients, browser and packages
@@ -55,5 +91,11 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: apt-get update && apt-get install -y python3-venv
       - run: rustup component add clippy rustfmt
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /usr/local/cargo/registry
+            ~/.cache/interlock/target
+          key: ci-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'scripts/rocksdb') }}
       - run: scripts/test install
       - run: scripts/test ci

@@ -167,8 +167,6 @@ struct Values {
     sampled: u64,
     dates: u64,
     identifiers: u64,
-    /// How many of the identifiers are Indian PANs.
-    pans: u64,
     id_type: Option<IdType>,
 }
 
@@ -201,7 +199,7 @@ impl Survey {
             .filter(|(place, it)| it.sampled > 0 || !header.titles[*place].is_empty());
         shown.map(|(place, values)| {
             let (title, owner) = (&header.titles[*place], header.owners.get(*place));
-            let concern = values.concern(title, header);
+            let concern = values.concern(title);
             let is_identifier = matches!(concern, Some(Concern::Identifier(_)));
             Unread {
                 title: header.name(*place),
@@ -246,23 +244,22 @@ impl Values {
             // Here such a number is more likely an amount than a spreadsheet's number of days.
             let is_amount = text.parse::<f64>().is_ok_and(|number| number < 1e5);
             self.dates += u64::from(!is_amount && moment(&text, UtcOffset::default()).is_ok());
-            let id_type = resembles(&text, country);
+            // Released versions import a list whose PANs are unread, so they must not stop it.
+            let may_be_pan = country == Country::INDIA
+                && text.starts_with(char::is_alphabetic)
+                && text.ends_with(char::is_alphabetic);
+            let id_type = if may_be_pan { None } else { resembles(&text, country) };
             self.identifiers += u64::from(id_type.is_some());
-            let is_indian = country == Country::INDIA && id_type == Some(IdType::IdNumber);
-            self.pans += u64::from(is_indian && text.ends_with(char::is_alphabetic));
             self.id_type = self.id_type.or(id_type);
         }
     }
 
-    fn concern(&self, title: &str, header: &Header) -> Option<Concern> {
+    fn concern(&self, title: &str) -> Option<Concern> {
         if self.sampled == 0 {
             return None;
         }
-        // Members that have agreed on Aadhaar leave the PAN unread.
-        let reads_number = header.identifiers.iter().any(|(it, _)| *it == IdType::IdNumber);
-        let count = if reads_number { self.identifiers - self.pans } else { self.identifiers };
         // Other numbers pass for identifiers now and then.
-        let identifiers = self.id_type.filter(|_| count * 3 >= self.sampled);
+        let identifiers = self.id_type.filter(|_| self.identifiers * 3 >= self.sampled);
         // Only the loans that have ended have a date.
         let is_end =
             self.dates == self.sampled && self.has_empty && !title::names_other_date(title);

@@ -1,6 +1,6 @@
 //! Which column is which, and what the others hold.
 
-use interlock_record::IdType;
+use interlock_record::{Country, IdType};
 use interlock_tables::{Concern, Options, Remedy};
 
 use crate::{A, B, read, refusal, try_read};
@@ -118,4 +118,12 @@ fn rounded_references_and_cards_are_found() {
     let rounded: Vec<String> = read(text).summary.rounded.iter().map(ToString::to_string).collect();
     assert!(rounded[0].starts_with("t:2: loan: 2 of 2 numbers end in 0000:"), "{rounded:?}");
     assert!(rounded[1].starts_with("t:2: bank_card: 2 of 2 numbers end in 0:"), "{rounded:?}");
+}
+
+#[test]
+fn unread_pans_are_listed_but_do_not_stop_a_list() {
+    let options = Options { country: Country::INDIA, ..Options::default() };
+    let file = try_read("loan,phone,PAN\n1,+919900000001,ZZZPZ0001Z", &options).expect("a table");
+    assert_eq!(file.summary.unread[0].title, "PAN");
+    assert_eq!(file.summary.concerns().count(), 0);
 }

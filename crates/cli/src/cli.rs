@@ -19,7 +19,7 @@ use crate::exit::{self, Exit, Failure, say};
 use crate::output::{Format, Output};
 use crate::screen;
 
-/// Share risk flags about borrowers with the other lending platforms of a consortium.
+/// Share loan risk with other lenders, and act on it together.
 #[derive(Debug, Parser)]
 #[command(
     name = "interlock",

@@ -40,20 +40,7 @@ pub(crate) enum Exit {
 pub(crate) const HELP: &str = "\
 Exit codes:
   0  success
-  1  the command ran, but its check did not pass:
-     lookup --at-least found a subject at or above the measure,
-     policy check --deny-warnings found a warning,
-     policy test found a failing case,
-     events replay found nodes that decided differently,
-     audit --verify found an altered entry,
-     audit recompute found a difference,
-     store check found a damaged file,
-     node doctor found a problem with the node,
-     charter apply submitted a version that was not adopted,
-     proof verify found the proof invalid,
-     sim validate found an unexpected result,
-     sim chaos found a failing trial,
-     sim play found a decision that differs from the simulation
+  1  the command ran, but its check did not pass; its --help says when
   2  invalid command line; nothing was done
   3  invalid input file or value; nothing was sent
   4  the node is unreachable, did not respond in time, or is not ready

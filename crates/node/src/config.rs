@@ -343,7 +343,7 @@ impl MetricsConfig {
             && !listen.ip().is_loopback()
         {
             bail!(
-                "metrics.listen: expected a loopback address such as 127.0.0.1:9100, got {listen}: there is no access control; set metrics.allow_remote if the network is trusted"
+                "metrics.listen: expected a loopback address such as 127.0.0.1:7600, got {listen}: there is no access control; set metrics.allow_remote if the network is trusted"
             );
         }
         Ok(())

@@ -10,6 +10,7 @@ use super::{
     GovernanceCommand, OperatorCommand, PlatformCommand, ProgramCommand, ReviewerCommand,
     SimulationCommand,
 };
+use crate::manual;
 
 /// Adds a group's commands to a command.
 type AddCommands = fn(Command) -> Command;
@@ -23,6 +24,26 @@ const GROUPS: [(&str, AddCommands); 6] = [
     ("Simulation: test policies before you adopt them", SimulationCommand::augment_subcommands),
     ("Shell: set up this program", ProgramCommand::augment_subcommands),
 ];
+
+/// The commands of the recommended set-up. With the lines around it, it fits a terminal of 80 by 24.
+const OVERVIEW: &str = "
+Try      demo        Watch five lenders lock a borrower and lift the lock
+         dev         Start a sandbox with simulated lenders
+Set up   init        Create your node
+         charter     Found a consortium, or vote on a change
+         join        Fetch the consortium's charter and shared keys
+         counter     Run the private counting service
+         node        Run or diagnose your node
+         token       Give access to a backend or a person
+Lend     activity    Check an application
+         loan        Report a loan
+         flag        Report fraud
+         customers   Register your customers
+         watch       Follow decisions about them
+Answer   console     Explain decisions and handle disputes in a browser
+
+Start here: interlock dev --production
+";
 
 /// What a newcomer needs next.
 pub(super) const AFTER_COMMANDS: &str = "
@@ -48,6 +69,9 @@ pub(crate) fn template() -> String {
     let names = groups.iter().flat_map(|(_, commands)| commands);
     let width = names.map(|command| command.get_name().len()).max().unwrap_or(0);
     let mut page = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
+    page.push_str(OVERVIEW);
+    let _ = writeln!(page, "Tutorial:   {}", manual::TUTORIAL.file().display());
+    let _ = writeln!(page, "Go live:    {}", manual::PRODUCTION.file().display());
     for (heading, commands) in &groups {
         let _ = write!(page, "\n{header}{heading}{header:#}\n");
         for command in commands {
@@ -85,6 +109,18 @@ mod tests {
         }
     }
 
+    #[test]
+    fn the_first_screen_leads_to_real_commands_and_the_manual() {
+        let mut program = Cli::command_with_help();
+        for line in super::OVERVIEW.trim().lines().take_while(|line| !line.is_empty()) {
+            let name = line["Set up".len()..].split_whitespace().next().expect("a command");
+            assert!(program.find_subcommand(name).is_some(), "{name}");
+        }
+        let help = program.render_help().to_string();
+        let screen: String = help.lines().take(24).collect();
+        assert!(screen.contains("tutorial.md") && screen.contains("production.md"), "{help}");
+    }
+
     /// Phrases that neither the help nor the proto comments may use, separated by commas.
     const AVOIDED: &str = "grave,graver,gravest,gravity,weightiest,is level,for good,for ever,\
         is away,shut out,open a lock,open the lock,people's acts,mend,anew,lately,bring about,\
@@ -108,6 +144,8 @@ mod tests {
             left.extend(command.get_subcommands().cloned());
             let help = command.render_long_help().to_string();
             assert_eq!(avoided_phrase(&help), None, "in the help of {}", command.get_name());
+            let names_release = (1..10).any(|minor| help.contains(&format!(" 0.{minor}.0")));
+            assert!(!names_release, "the help of {} names a release", command.get_name());
         }
     }
 

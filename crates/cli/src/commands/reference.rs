@@ -8,15 +8,21 @@ use clap::{Arg, Command};
 
 use super::help::groups;
 
-/// An option that this many commands share is described only once.
+/// An option that this many commands share is described at the end of the page.
 const COMMON_FROM: usize = 6;
 const INTRODUCTION: &str = "# Commands
 
 `interlock COMMAND --help` and `man interlock-COMMAND` also show examples. This page is generated from the program's help.
 
-Every command takes `-o json`. A start is always `--since`, an end `--until` and a reason `--why`. Names from
-[earlier releases](../guides/upgrade.md#renamed-commands) keep working.
+Every command takes `-o json`. A start is always `--since`, an end `--until` and a reason `--why`.
+`interlock --help` lists the exit codes, and a command's own help says when it exits with code 1.
 ";
+/// The options that name a borrower, which commands take as a set.
+const IDENTIFIERS: &str = "`--id-number`, `--phone`, `--bank-card`, `--device`, `--passport`, \
+    `--travel-permit`, `--residence-permit`, `--tag`";
+
+/// How an option is written, and what it means.
+type Description = (String, String);
 
 /// The commands below and including `command` that do something themselves, with their full names.
 fn runnable(parent: &str, command: &Command) -> Vec<(String, Command)> {
@@ -34,11 +40,10 @@ fn escaped(text: &impl ToString) -> String {
         0 => part.replace('<', "\\<").replace('*', "\\*").replace('[', "\\["),
         _ => part.to_owned(),
     };
-    text.split('`').enumerate().map(escape).collect::<Vec<_>>().join("`").replace('|', "\\|")
+    text.split('`').enumerate().map(escape).collect::<Vec<_>>().join("`")
 }
 
-/// How an option is written, and what it means.
-fn describe(option: &Arg) -> (String, String) {
+fn describe(option: &Arg) -> Description {
     let takes_value = option.get_action().takes_values();
     let names = option.get_value_names().map(|names| names.join(" "));
     let value =
@@ -64,18 +69,43 @@ fn describe(option: &Arg) -> (String, String) {
     if option.is_required_set() && !meaning.contains("Optional if") {
         meaning.push_str(" Required.");
     }
-    (format!("`{}`", words.join(" ").replace('|', "\\|")), meaning)
+    (format!("`{}`", words.join(" ")), meaning)
 }
 
-fn options(command: &Command) -> impl Iterator<Item = (String, String)> {
+fn options(command: &Command) -> impl Iterator<Item = Description> {
     command.get_arguments().filter(|it| !it.is_hide_set()).map(describe)
 }
 
-fn write_table<'a>(page: &mut String, options: impl Iterator<Item = &'a (String, String)>) {
-    for (index, (option, meaning)) in options.enumerate() {
-        let header = if index == 0 { "\n| Option | Meaning |\n| --- | --- |\n" } else { "" };
-        let _ = writeln!(page, "{header}| {option} | {meaning} |");
+/// A command's options as a list. An optional one that is in `described` becomes a link to that
+/// command, and new ones are added to it.
+fn option_list(
+    name: &str,
+    command: &Command,
+    common: &BTreeMap<String, String>,
+    described: &mut BTreeMap<Description, String>,
+) -> String {
+    let mut list = String::new();
+    let mut links = BTreeMap::<String, Vec<String>>::new();
+    for (option, meaning) in options(command) {
+        let first = described.entry((option.clone(), meaning.clone()));
+        let first = first.or_insert_with(|| name.to_owned()).as_str();
+        let link = if common.get(&option) == Some(&meaning) {
+            "[Common options](#common-options)".to_owned()
+        } else if first != name && !meaning.ends_with("Required.") {
+            let anchor = first.replace(' ', "-");
+            format!("As for [{}](#{anchor})", first.trim_start_matches("interlock "))
+        } else {
+            let _ = writeln!(list, "- {option}: {meaning}");
+            continue;
+        };
+        let spelling = option.split([' ', '`']).nth(1).expect("an option starts with a backtick");
+        links.entry(link).or_default().push(format!("`{spelling}`"));
     }
+    for (link, names) in links {
+        let names = names.join(", ").replace(IDENTIFIERS, "the identifiers");
+        let _ = writeln!(list, "- {link}: {names}.");
+    }
+    list
 }
 
 fn page() -> String {
@@ -91,27 +121,22 @@ fn page() -> String {
     by_use.sort_by_key(|(_, count)| *count);
     let common: BTreeMap<_, _> = by_use.into_iter().map(|(option, _)| option).collect();
     let mut page = INTRODUCTION.to_owned();
+    let mut described = BTreeMap::new();
     for (heading, commands) in &groups {
         let _ = writeln!(page, "\n## {heading}");
         for (name, command) in commands {
             let about = command.get_about().map(escaped).unwrap_or_default();
             let _ = writeln!(page, "\n### {name}\n\n{}.", about.trim_end_matches('.'));
-            let (shared, own): (Vec<_>, Vec<_>) =
-                options(command).partition(|(option, meaning)| common.get(option) == Some(meaning));
-            write_table(&mut page, own.iter());
-            if !shared.is_empty() {
-                let names = shared.iter().map(|(option, _)| option.split([' ', '`']).nth(1));
-                let names: Vec<_> = names.flatten().collect();
-                let _ = writeln!(
-                    page,
-                    "\n[Common options](#common-options): `{}`.",
-                    names.join("`, `")
-                );
+            let list = option_list(name, command, &common, &mut described);
+            if !list.is_empty() {
+                let _ = write!(page, "\n{list}");
             }
         }
     }
-    page.push_str("\n## Common options\n");
-    write_table(&mut page, Vec::from_iter(common).iter());
+    let _ = writeln!(page, "\n## Common options\n\nThe identifiers are {IDENTIFIERS}.\n");
+    for (option, meaning) in common {
+        let _ = writeln!(page, "- {option}: {meaning}");
+    }
     page
 }
 

@@ -50,7 +50,7 @@ pub(crate) struct Review {
     /// Save the draft with all earlier versions, so that `charter sign` can check it offline.
     #[arg(long, value_name = "FILE", requires = "draft")]
     out: Option<PathBuf>,
-    /// Save only the draft's TOML, which releases up to 0.3.0 can sign.
+    /// Save only the draft's TOML, for a signer whose program cannot read the full file.
     #[arg(long, requires = "out")]
     plain: bool,
     #[command(flatten)]

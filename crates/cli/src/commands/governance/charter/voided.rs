@@ -30,7 +30,7 @@ Example:
   interlock charter voided --repaid dune/1")]
 pub(crate) struct Voided {
     /// List instead the ids of the flags and loans whose repayment in this feed is void, for
-    /// `flag withdraw --cause REPAID`.
+    /// `flag withdraw --cause REPAID`. Exits with code 1 if the list may be incomplete.
     #[arg(long, value_name = "MEMBER/FEED", value_parser = crate::term::feed)]
     repaid: Option<FeedId>,
     #[command(flatten)]

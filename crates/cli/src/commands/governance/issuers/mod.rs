@@ -22,7 +22,7 @@ use seen::Seen;
 /// within 30 days before the other with how often that would happen by chance. The result is
 /// advisory and changes nothing. If a quorum agrees that two members are not independent, it puts
 /// them in the same `group` in the next charter version, and they then count as one witness. See
-/// docs/guides/independence.md for interpretation, error rates and limitations.
+/// docs/guides/policy.md#detect-members-that-copy-flags for interpretation, error rates and limitations.
 ///
 /// With --events it reads a CSV file, optionally gzipped, instead of querying a node. The header
 /// names the columns: time, issuer, op (add, del or repay), subject and, optionally, batch (how

@@ -40,7 +40,7 @@ pub(super) fn loopback(text: &str) -> Result<SocketAddr, &'static str> {
     let address = text.parse::<SocketAddr>().ok();
     address
         .filter(|it| it.ip().is_loopback() && it.port() > 0)
-        .ok_or("expected a loopback address such as 127.0.0.1:9101")
+        .ok_or("expected a loopback address such as 127.0.0.1:7600")
 }
 
 /// The name of a time zone.

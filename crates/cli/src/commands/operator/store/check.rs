@@ -15,7 +15,7 @@ use crate::view::Render;
 
 /// Check a stopped node's entire store for damaged files.
 ///
-/// The check is read-only.
+/// The check is read-only. Exits with code 1 if it finds damage.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

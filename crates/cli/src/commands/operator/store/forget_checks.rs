@@ -9,10 +9,11 @@ use crate::commands::operator::config_args::ConfigArgs;
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, counted};
 
-/// Delete a stopped node's application checks before you roll back to 0.3.0.
+/// Delete a stopped node's application checks before you roll back an upgrade.
 ///
-/// That release would never delete them, and would write them to backups unencrypted. The node's
-/// copies of its entries at the counter are deleted too. Run this command as the node's user.
+/// A release that does not store checks would never delete them, and would write them to backups
+/// unencrypted: see docs/guides/upgrade.md. The node's copies of its entries at the counter are
+/// deleted too. Run this command as the node's user.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

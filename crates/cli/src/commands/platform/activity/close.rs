@@ -16,6 +16,8 @@ use crate::output::Output;
 use crate::term::{term, wire};
 
 /// Close a repaid loan, or withdraw an application or loan recorded by mistake.
+///
+/// Exits with code 1 if there was nothing to close or withdraw.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

@@ -18,7 +18,8 @@ use crate::view::time;
 /// Dispute applications and loans that a borrower says are not theirs.
 ///
 /// Disputes all counted applications and loans at once. Each lender investigates its own, and any
-/// that go unanswered lapse. The lenders are not named.
+/// that go unanswered lapse. The lenders are not named. Exits with code 1 if there is nothing to
+/// dispute.
 ///
 /// With a counter, --shared disputes the latest 128 uses of a phone, card or device instead, by anyone. How many
 /// there are, and how the lenders answer, is not disclosed.
@@ -36,7 +37,7 @@ pub(crate) struct Dispute {
     /// Dispute the uses of the given phones, cards and devices. Also give the borrower's document.
     #[arg(long, conflicts_with = "kind")]
     shared: bool,
-    /// What the borrower says is wrong. Requires a charter with rules = 3.
+    /// What the borrower says is wrong. Requires a charter with rules = 3 or later.
     #[arg(long, ignore_case = true, value_parser = term::<DisputeGround>())]
     ground: Option<DisputeGround>,
     #[command(flatten)]

@@ -24,7 +24,7 @@ pub(crate) struct Open {
     /// The flag id, 64 hexadecimal digits, as shown by `interlock explain`.
     #[arg(value_name = "FLAG")]
     flag: StatementId,
-    /// What the borrower says is wrong. Requires a charter with rules = 3.
+    /// What the borrower says is wrong. Requires a charter with rules = 3 or later.
     #[arg(long, ignore_case = true, value_parser = term::<DisputeGround>())]
     ground: Option<DisputeGround>,
     #[command(flatten)]

@@ -30,12 +30,13 @@ async function openRequest(page) {
 async function requestImport(clerk, n) {
   await clerk.goto("/import");
   await clerk.locator("input[value=LOANS]").check();
-  const buffer = Buffer.from(`loan,id_number,days_overdue\nL-${n},${idNumber(n)},95\n`);
+  const buffer = Buffer.from(`loan,id_number,dpd,overdue_amount\nL-${n},${idNumber(n)},95,8400\n`);
   await clerk.locator("#file").setInputFiles({ name: "<b>list.csv", mimeType: "text/csv", buffer });
   await press(clerk, "Upload and check");
   await clerk.locator("#as_of").fill(new Date(Date.now() - 86_400_000).toISOString().slice(0, 10));
   await clerk.locator("#measure").selectOption("LOCK");
-  await press(clerk, "Show the plan");
+  await press(clerk, "Accept the fields");
+  await press(clerk, "Confirm the map");
   await press(clerk, "Apply", "Monthly list");
   assert.match(await clerk.locator("#pending").innerText(), /needs a second person/);
 }
@@ -61,6 +62,11 @@ test("a dispute lifts a lock only once a second person approves it", async (t) =
 test("an import is approved before any row is sent, and a colleague undoes it", async (t) => {
   const [clerk, colleague] = [await signIn(t, site, li), await signIn(t, site, wang, { language: "zh" })];
   await requestImport(clerk, 2);
+  assert.match(await clerk.locator("#next-step").innerText(), /upload “<b>list\.csv” again.*Save the map/);
+  await colleague.goto("/imports");
+  await follow(colleague.getByRole("link", { name: "list.csv" }));
+  const map = await colleague.request.get(await colleague.locator("#next-step a").getAttribute("href"));
+  assert.match(await map.text(), /dpd = "days_overdue"/, "another session gets the map too");
 
   await openRequest(colleague);
   assert.match(await text(colleague), /Monthly list[^]*不会自动导入[^]*<b>list\.csv.*已采取的措施：锁定[^]*无限制\s*→\s*降额/);

@@ -100,7 +100,14 @@ async function upload(page, kind, content, name = "list.csv", map = undefined) {
 async function planLoans(page) {
   await page.locator("#as_of").fill(yesterday);
   await page.locator("#measure").selectOption("FREEZE");
-  await press(page, /Show the plan|Show example rows|预览|查看示例/);
+  await press(page, /Show the plan|Show example rows|Accept the fields|预览|查看示例|确认字段/);
+}
+
+/** Gives fields the columns at these positions, and none to the other open ones. */
+async function acceptFields(page, positions = {}) {
+  for (const select of await page.locator("#fields .undecided select").all()) await select.selectOption("none");
+  for (const [field, position] of Object.entries(positions)) await page.locator(`#field-${field}`).selectOption(`${position}`);
+  await planLoans(page);
 }
 
 async function planCustomers(page, others) {
@@ -126,12 +133,10 @@ test("a GBK list is corrected and imported in Chinese, and its refused rows down
     await checkAllWidths(page);
   };
   await upload(page, "LOANS", gbk(rows.join("\r\n")), `<b>x ${idNumber(1)}.csv`);
-  assert.match(await text(page), /请指定哪一列是借据号[^]*GB[^]*<i>备注<\/i>/);
+  assert.match(await text(page), /GB[^]*各字段在哪一列[^]*<i>备注<\/i>/);
   await checkPage();
 
-  assert.equal(await page.getByLabel("第二证件").inputValue(), "", "a column of identifiers needs a decision");
-  await page.getByLabel("第二证件").selectOption("ignore");
-  await page.getByLabel("单据").selectOption("loan");
+  await acceptFields(page, { loan: 0 });
   await page.getByLabel("催收").selectOption("OVERDUE");
   await planLoans(page);
   assert.match(await page.locator("#examples").innerText(), /借款 G-1 逾期 95 天，将报送标记。/);
@@ -164,9 +169,9 @@ test("a map is confirmed once, and a later file is asked only about what is new"
     return readFileSync(await download.path(), "utf8");
   };
   await upload(page, "LOANS", list);
-  assert.match(await text(page), /“客户经理” suggests that it is not the borrower's[^]*Columns that are not read/);
+  await acceptFields(page, { loan: 0 });
+  assert.match(await text(page), /“客户经理” suggests that it is not the borrower's/);
   await page.getByLabel("电话").selectOption("ignore");
-  await page.getByLabel("单据").selectOption("loan");
   await page.getByLabel("<b>丙档").selectOption("OVERDUE");
   await planLoans(page);
   assert.match(await text(page), /No column has the days overdue/);
@@ -214,11 +219,11 @@ test("sheets and hidden rows are chosen", async (t) => {
   await page.getByLabel("North").check();
   await page.getByLabel("South").check();
   await press(page, "Read only these sheets");
-  await planLoans(page);
-  assert.doesNotMatch(await text(page), /N-2|W-1/);
+  await acceptFields(page);
+  assert.match(await text(page), /XLSX · 2 rows/);
   await page.getByLabel("Also read hidden").check();
   await press(page, "Confirm the map");
-  assert.match(await text(page), /N-2/, "a change is shown before it is confirmed");
+  assert.match(await text(page), /XLSX · 3 rows/, "a change is shown before it is confirmed");
   await press(page, "Confirm the map");
   assert.equal(await figures(page), "3 0 0 0");
 });
@@ -226,6 +231,8 @@ test("sheets and hidden rows are chosen", async (t) => {
 test("a column gets its own unit and qualifiers", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
   await upload(page, "LOANS", `借据号,身份证号,逾期天数,逾期总额,贷款余额\nV-1,${idNumber(65)},95,1200,9000000\n`);
+  await acceptFields(page);
+  await page.getByText("Show the rest of the map").click();
   assert.ok(await page.getByLabel("A total").isChecked());
   await checkAllWidths(page);
   await page.getByLabel("A total").uncheck();
@@ -243,17 +250,28 @@ test("a column gets its own unit and qualifiers", async (t) => {
 test("a month in another language is asked about", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
   await upload(page, "LOANS", `loan,id_number,dpd,closed_at\nT-1,${idNumber(66)},0,15 Mei 2026\n`);
+  await acceptFields(page);
   await page.getByLabel("Which month is this?").selectOption({ label: "Month 5" });
   await planLoans(page);
   assert.match(await page.locator("#examples").innerText(), /Loan T-1 is repaid/);
 });
 
-test("many unknown columns are ignored together", async (t) => {
+test("the form asks for the overdue amount, warns without one, and adds up its parts", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  await upload(page, "LOANS", `loan,id_number,dpd,qa,qb,qc,qd,qe,qf\nU-1,${idNumber(60)},0,1,2,3,4,5,6\n`);
-  await page.getByLabel("Do not read the unknown columns").check();
+  await upload(page, "LOANS", `loan,id_number,dpd,qa,qb\nU-1,${idNumber(60)},95,3.00,0.50\n`);
   await planLoans(page);
-  assert.match(await text(page), /Columns that are not read[^]*qf[^]*Loan U-1 is current/);
+  assert.deepEqual(await page.locator("#fields .undecided label[for]").allInnerTexts(), ["Overdue amount"]);
+  await acceptFields(page);
+  assert.match(await page.locator("#examples").innerText(), /even trivial arrears are flagged/);
+
+  await press(page, "Change the fields");
+  const amount = page.locator(".import-field:has(#field-overdue_amount)");
+  await amount.getByText("More columns").click();
+  await amount.getByLabel("qb (0.50)").check();
+  await acceptFields(page, { overdue_amount: 3 });
+  await page.getByLabel("Unit of amounts").selectOption("1");
+  await planLoans(page);
+  assert.match(await page.locator("#examples").innerText(), /95 days overdue with 3\.50 in arrears/);
 });
 
 test("outside China, the console of a node on UTC asks for the list's time zone", async (t) => {
@@ -262,7 +280,7 @@ test("outside China, the console of a node on UTC asks for the list's time zone"
   await upload(page, "LOANS", "loan,id_number,dpd\nK-1,99000002,95\n");
   assert.ok(await page.locator("#zone:invalid").isVisible());
   await page.locator("#zone").fill("+03:00");
-  await planLoans(page);
+  await acceptFields(page);
   await press(page, "Confirm the map");
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the map").click()]);
   assert.match(readFileSync(await download.path(), "utf8"), /time_zone = "\+03:00"/);

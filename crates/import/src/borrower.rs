@@ -6,34 +6,51 @@ use interlock_record::{
     Country, IdType, NEWEST_RULES, Placeholders, has_card_check_digit, may_be_foreign_mobile,
     normalise, normalise_in,
 };
-use interlock_tables::{Cause, IdentifierCell, Row, cause, clean, plain_number};
+use interlock_tables::{
+    Cause, IdentifierCell, Row, cause, clean, ends_in_zeros, is_rounded_id, plain_number,
+};
 
 use crate::items::{Identifier, preference};
 
 static PLACEHOLDERS: LazyLock<Placeholders> = LazyLock::new(Placeholders::default);
 
+/// What a row's identifiers are needed for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    /// To record something that may restrict the person.
+    Record,
+    /// To report a loan that is not in arrears. Refusing the row could leave a flag in force.
+    Relief,
+}
+
 /// A row's identifiers in the order of their columns' types, and a warning for each cell that is left out.
 ///
-/// If the preferred identifier is a valid document, the others are optional. Otherwise nothing is
-/// left out, so that a mistyped document does not move the report to a phone.
+/// If the preferred identifier is a valid document, or for a relief any valid identifier, the others are optional.
+/// Otherwise nothing is left out, so that a mistyped document does not move the report to a phone.
 ///
 /// # Errors
 /// When a cell that is not optional is masked or damaged, or a foreign phone would be recorded as a local one.
-pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<Cause>), Cause> {
+pub(crate) fn identifiers(
+    row: &Row<'_>,
+    purpose: Purpose,
+) -> Result<(Vec<Identifier>, Vec<Cause>), Cause> {
     let cells: Vec<IdentifierCell> = row.identifier_cells().collect();
     let is_valid = |cell: &IdentifierCell| {
         cell.value.as_ref().is_ok_and(|value| is_valid(cell.id_type, value))
     };
-    let preferred = cells.iter().min_by_key(|cell| preference(cell.id_type));
-    let has_document =
-        cells.len() > 1 && preferred.is_some_and(|it| it.id_type.is_document() && is_valid(it));
+    let may_choose = purpose == Purpose::Relief && cells.len() > 1;
+    let preferred = cells.iter().min_by_key(|cell| {
+        (preference(cell.id_type), may_choose && !cell.id_type.is_document() && !is_valid(cell))
+    });
+    let are_others_optional = cells.len() > 1
+        && preferred.is_some_and(|it| (may_choose || it.id_type.is_document()) && is_valid(it));
     let (mut identifiers, mut warnings) = (Vec::new(), Vec::new());
     if let Some(IdentifierCell { id_type: IdType::Phone, value: Ok(_), place }) = preferred {
         let written = clean(row.cells().nth(*place).unwrap_or_default());
         warnings.extend(check_country(row, &plain_number(written.into_owned()))?);
     }
     for cell in cells {
-        if has_document && !is_valid(&cell) {
+        if are_others_optional && !is_valid(&cell) {
             let title = &row.titles()[cell.place];
             let cause =
                 cause!(LeftOut, "this cell is left out, because it is not one valid identifier");
@@ -53,6 +70,25 @@ pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<Cause>)
         }
     }
     Ok((identifiers, warnings))
+}
+
+/// In a file with rounded identity numbers, a valid one that ends in zeros may be a stranger's.
+/// That refuses the row, but is only a warning for a relief.
+pub(crate) fn check_rounding(row: &Row<'_>, purpose: Purpose) -> Result<Option<Cause>, Cause> {
+    let cell = row.identifier_cells().find(|it| it.id_type == IdType::IdNumber);
+    let number = clean(cell.and_then(|it| row.cells().nth(it.place)).unwrap_or_default());
+    if !ends_in_zeros(&number) {
+        return Ok(None);
+    }
+    let cause = cause!(
+        Rounded,
+        "a spreadsheet has rounded numbers in this column after 15 digits, probably this one too: format the column as text, and take the numbers from their source again"
+    ).under_field("id_number");
+    if purpose == Purpose::Relief && !is_rounded_id(&number, row.country) {
+        Ok(Some(cause))
+    } else {
+        Err(cause)
+    }
 }
 
 /// Many foreign mobile numbers are also valid in the node's country, where they are somebody else's. Such a phone is refused

@@ -102,6 +102,9 @@ impl fmt::Display for Example {
             (_, "SETTLED") => write!(f, "Loan {key} is repaid"),
             (_, state) => write!(f, "Loan {key} is {}", state.to_lowercase().replace('_', " ")),
         }?;
+        if self.state == Some("CURRENT") || (*days > 0 && self.state != Some("OVERDUE")) {
+            write!(f, " (days overdue: {days})")?;
+        }
         if let Some(amount) = &self.overdue_amount {
             write!(f, " with {amount} in arrears")?;
         }

@@ -48,7 +48,7 @@ named! {
         AsOf "as_of",
         /// Days overdue of the principal or the interest. The largest count is reported.
         OtherDays "other_days_overdue",
-        /// The whole amount in arrears.
+        /// The whole amount in arrears, or with the qualifier `part`, one of the amounts that add up to it.
         OverdueAmount "overdue_amount",
         Balance "balance",
         /// Any other amount, count or mark that is zero or empty unless the loan is in arrears.
@@ -124,6 +124,7 @@ named! {
         OfLoan "of_loan",
         Signed "signed",
         UsualWords "usual_words",
+        Bvn "bvn",
     }
 }
 

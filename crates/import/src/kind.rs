@@ -87,7 +87,9 @@ impl Kind {
     /// The columns without which no row is usable, each with its alternatives.
     pub(crate) fn missing(self, reads: impl Fn(&str) -> bool) -> Vec<&'static [&'static str]> {
         // These give a state too, but are not what people look for.
-        let has_state = reads(Field::OtherDays.name()) || reads(Field::Settled.name());
+        let has_state = [Field::OtherDays, Field::OverdueSince, Field::Settled]
+            .iter()
+            .any(|it| reads(it.name()));
         let is_there = |name: &&str| reads(name) || (*name == "days_overdue" && has_state);
         let essential = self.essential().iter().copied();
         let mut missing: Vec<_> = essential.filter(|names| !names.iter().any(is_there)).collect();

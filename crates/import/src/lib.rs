@@ -42,8 +42,8 @@ pub mod loans;
 
 pub use code::{BLANK, CodeMeaning};
 pub use draft::{
-    Answer, ColumnDoubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm, Entry, Question,
-    Questions, describe_field,
+    Answer, ColumnDoubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm, Entry, Form,
+    FormField, Question, Questions, describe_field,
 };
 pub use error::Error;
 pub use examples::Example;

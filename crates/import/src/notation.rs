@@ -33,6 +33,8 @@ pub(crate) enum DateOrder {
 pub(crate) enum Unit {
     /// So many of the node's currency.
     Times(u64),
+    /// A hundredth of the node's currency.
+    Cents,
     /// Such amounts are checked, but not sent.
     Unknown,
 }
@@ -323,8 +325,11 @@ impl NotationSamples {
 
 impl Unit {
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        let times = text.parse().ok().filter(|it| *it > 0).map(Self::Times);
-        times.or((text == "unknown").then_some(Self::Unknown))
+        match text {
+            "0.01" => Some(Self::Cents),
+            "unknown" => Some(Self::Unknown),
+            _ => text.parse().ok().filter(|it| *it > 0).map(Self::Times),
+        }
     }
 }
 
@@ -332,6 +337,7 @@ impl fmt::Display for Unit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Times(times) => times.fmt(f),
+            Self::Cents => f.write_str("0.01"),
             Self::Unknown => f.write_str("unknown"),
         }
     }

@@ -1,7 +1,7 @@
 //! The columns of identifiers: their titles, and their values.
 
 use interlock_record::{
-    Country, IdType, IdentifierError, has_card_check_digit, normalise, normalise_in,
+    Country, IdType, IdentifierError, has_card_check_digit, marked_as_bvn, normalise, normalise_in,
 };
 
 use crate::cell::plain_number;
@@ -295,6 +295,8 @@ impl Row<'_> {
             if id_type == IdType::IdNumber {
                 self.check_nationality(&value)?;
             }
+            let is_bvn = self.has_bvn && id_type == IdType::IdNumber;
+            let value = if is_bvn { marked_as_bvn(&value) } else { value };
             qualified(id_type, value, self.country)?
         };
         Ok(Some((id_type, value)))

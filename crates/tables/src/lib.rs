@@ -62,7 +62,7 @@ pub use mistakes::{FileErrors, Mistakes, TableError};
 pub use moment::{MONTH_NAMES, Moment, MomentError, UtcOffset, is_no_date, moment, month};
 pub use outline::{ColumnOutline, Outline, SheetOutline};
 pub use owner::{names_borrower, names_party, names_staff};
-pub use rounded::RoundedNumbers;
+pub use rounded::{RoundedNumbers, ends_in_zeros, is_rounded_id};
 pub use row::Row;
 pub use survey::{Concern, Summary, Unread, says_ended, states};
 pub use table::{Entry, Table};

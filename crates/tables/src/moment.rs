@@ -321,6 +321,13 @@ impl Rest<'_> {
     }
 }
 
+impl UtcOffset {
+    /// The calendar day of an instant at this offset, counted from 1 January 1970.
+    pub fn day_number(self, at: Time) -> i64 {
+        (at.micros().div_euclid(60_000_000) + i64::from(self.0)).div_euclid(24 * 60)
+    }
+}
+
 impl FromStr for UtcOffset {
     type Err = String;
 

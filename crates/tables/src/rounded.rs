@@ -1,15 +1,28 @@
 //! Detects long numbers that a spreadsheet has cut after 15 digits and filled with zeros.
 
-use interlock_record::has_card_check_digit;
+use interlock_record::{Country, IdType, NEWEST_RULES, has_card_check_digit, normalise_in};
+
+use crate::CauseKind;
 
 /// How many digits survive in a program that keeps numbers as doubles.
 pub(crate) const EXACT_DIGITS: usize = 15;
 
 /// Whether a text is a number of more than 15 digits with only zeros after the 15th.
-pub(crate) fn ends_in_zeros(number: &str) -> bool {
+pub fn ends_in_zeros(number: &str) -> bool {
+    let number = number.strip_suffix(".0").unwrap_or(number);
     number.len() > EXACT_DIGITS
         && number.bytes().all(|byte| byte.is_ascii_digit())
         && number.bytes().skip(EXACT_DIGITS).all(|byte| byte == b'0')
+}
+
+/// Whether an identity number ends in such zeros, and they make its serial number or check digit invalid.
+pub fn is_rounded_id(number: &str, country: Country) -> bool {
+    if !ends_in_zeros(number) {
+        return false;
+    }
+    let read = normalise_in(country, IdType::IdNumber, number.trim_end_matches(".0"), NEWEST_RULES);
+    let fault = read.err().as_ref().map(CauseKind::of_identifier);
+    matches!(fault, Some(CauseKind::CheckDigit | CauseKind::Impossible))
 }
 
 /// Judges the numbers of one column together. One genuine identity number in 1,100 ends in 000, and

@@ -22,6 +22,8 @@ pub struct Row<'a> {
     pub country: Country,
     /// What its document type stands for, if the caller knows the file's codes.
     pub document_type: Option<IdType>,
+    /// Whether the caller knows that its identity number is a Nigerian Bank Verification Number.
+    pub has_bvn: bool,
     pub(crate) record: &'a StringRecord,
     pub(crate) header: &'a Header,
     pub(crate) columns: &'a [Column],

@@ -256,6 +256,7 @@ impl<'a> Table<'a> {
             heading: self.heading.as_deref(),
             country: self.matcher.options.country,
             document_type: None,
+            has_bvn: false,
             record: cells,
             header,
             columns: self.matcher.columns,

@@ -164,3 +164,32 @@ async fn lists_that_are_resent_after_a_restore_match_what_peers_have_returned() 
     assert_eq!(done.json["missing"], json!(["B"]));
     assert!(!done.stderr.contains("matches no flag"), "{done:?}");
 }
+
+#[tokio::test]
+async fn mistakes_that_no_single_row_shows_are_named() {
+    let consortium = with_minimum().await;
+    let acme = &consortium.nodes[0];
+    import(acme, &format!("{LIST} @31"), "loan,id_number,dpd\n00401,#1,95\n402,#2,95\n");
+    let plan = |rows: &str| {
+        let list = format!("loan,id_number,dpd,Overdue Balance,notice_ref\n{rows}\n");
+        import(acme, &format!("{LIST} @1 --dry-run"), &list)
+    };
+    let many: Vec<_> = (0..8).map(|it| format!("L-{it},#3,95,,")).collect();
+    for (list, code, message) in [
+        ("401,#1,0,,", 3, "loan 401 is flagged as 00401, so a spreadsheet"),
+        ("0402,#2,125,,", 3, "loan 0402 is flagged as 402"),
+        ("A,#3,95,8400.00,\nB,#4,95,3.50,", 0, "Overdue Balance: this column is only checked"),
+        ("00401,#1,0,,#1", 0, "notice_ref"),
+        (&many.join("\n"), 0, "8 or more loans"),
+    ] {
+        let done = plan(list);
+        assert_eq!(done.code, Some(code), "{done:?}");
+        assert!(done.stderr.contains(message), "{done:?}");
+    }
+    let undated = "loan,id_number,dpd,granted_at\n00401,#1,0,soon\nNEW,#3,0,soon\n";
+    let done = import(acme, &format!("{LIST} @1 --dry-run --record-activity"), undated);
+    assert_eq!((rows(&done), counts(&done, ["repayments"])), ((5, [1, 0, 0, 1]), [1]));
+    for distinct in ["401,#3,95,,", "401,#1,95,,\n00401,#1,125,,"] {
+        assert_eq!(plan(distinct).code, Some(0), "{distinct}");
+    }
+}

@@ -55,17 +55,18 @@ async fn a_map_is_confirmed_once_and_later_only_what_is_new() {
     let first =
         "单据,身份证号,状态,逾期天数,网\u{1b}[31m点\nA,#1,结清,0,东城\nB,#2,已代偿,40,东城\n";
     assert_shows(
-        &typed(acme, &list(5, ""), first, "y n"),
+        &typed(acme, &list(5, ""), first, "y - - - n"),
         5,
-        &["Questions:", "nothing was imported"],
+        &["Loan number ?", "nothing was imported"],
     );
     assert!(!map.exists(), "a draft with open questions cannot be confirmed");
 
-    let done = typed(acme, &list(5, ""), first, "99 1 loan - 99 OVERDUE y - y");
-    let screen = ["1 单据 A | B loan", "NOT READ", "东城", "已代偿 1 OVERDUE"];
+    let done = typed(acme, &list(5, ""), first, "99 1 1,2 1 - 0 none 99 OVERDUE y y y");
+    let screen = ["RUNNING Active", "1 单据 A | B loan", "NOT READ", "东城", "已代偿 1 OVERDUE"];
     assert_shows(&done, 0, &screen);
     let end = ["Loan A is repaid, and its flag ends", "--map loans-map.toml", "Plan: 1 repayment"];
     assert_shows(&done, 0, &end);
+    assert!(!done.stdout.contains("cannot be undone"), "{done:?}");
     assert!(!done.stdout.contains(&person(1)) && !done.stdout.contains("\u{1b}[31m"), "{done:?}");
 
     let with_map = |ago| list(ago, "--map loans-map.toml");
@@ -93,12 +94,20 @@ async fn days_and_the_time_zone_are_set_on_the_screen_and_no_other_map_is_lost()
     fs::write(&other, "ignore = ['x']\n").expect("the directory is writable");
     let (table, date) = ("loan,id_number,status\nA,#1,Band C\n", day(2));
     let command = format!("{LIST} {date} list.csv --dry-run --confirm-map");
-    let done = typed(acme, &command, table, "4 OVERDUE many 61 5 +03:00 y - n node.toml new.toml");
+    let done =
+        typed(acme, &command, table, "- 0 0 0 OVERDUE many 61 5 +03:00 y - n node.toml new.toml");
     let as_of = format!("as of {date}T05:00");
     assert_shows(
         &done,
         0,
-        &["61 days", "Replace it?", "not a valid map", "--map new.toml", &as_of],
+        &[
+            "61 days",
+            "No days overdue are read",
+            "Replace it?",
+            "not a valid map",
+            "--map new.toml",
+            &as_of,
+        ],
     );
     assert_eq!(fs::read_to_string(other).expect("it exists"), "ignore = ['x']\n");
 }
@@ -121,7 +130,7 @@ async fn our_own_titles_and_scripts_get_no_screen() {
     let dry_run = |table: &str, keys| typed(acme, &list(1, "--dry-run"), table, keys);
     assert_shows(&dry_run("loan,id_number,status,dpd\nA,#1,Band C,9\n", ""), 5, &["--confirm-map"]);
     assert_shows(&dry_run(&format!("数据日期：2020-01-31\n{GUESSED}"), ""), 3, &[]);
-    assert_shows(&dry_run(&GUESSED.replace("借据号", "单据"), ""), 5, &["Questions:"]);
+    assert_shows(&dry_run(&GUESSED.replace("借据号", "单据"), ""), 5, &["Loan number ?"]);
     assert_eq!(import(acme, &format!("{LIST} @1 --confirm-map"), GUESSED).code, Some(2));
     let captioned = "(in crores)\nloan,id_number,days_overdue,overdue_amount\nA,#1,95,1.25\n";
     assert_shows(&typed(acme, &list(1, ""), captioned, "n"), 6, &["unit of amounts"]);
@@ -141,7 +150,8 @@ async fn a_released_map_keeps_its_version_until_a_person_replaces_it() {
     assert_eq!(kept.parse::<toml::Table>().ok(), format!("{released}[status]").parse().ok());
     assert!(kept.contains("# \"Band C\" = "), "{kept}");
 
-    let done = typed(acme, &(command + " --confirm-map"), table, "- OVERDUE BORROWER y n new.toml");
+    let done =
+        typed(acme, &(command + " --confirm-map"), table, "- 0 OVERDUE BORROWER y n new.toml");
     assert_shows(&done, 0, &["0.3.0 cannot read the new one", "--map new.toml"]);
     assert_eq!(text(), kept);
 }
@@ -161,14 +171,14 @@ fn a_backtest_reads_the_numbers_and_times_of_its_country() {
     let words = command.split_whitespace().chain(["--country", "KE", "--confirm-map"]);
     let mut terminal = terminal(&words.collect::<Vec<_>>());
     terminal.current_dir(acme.path("")).env("TZ", "Africa/Nairobi");
-    assert_shows(&typing(terminal, "n\n"), 6, &["time zone UTC+03:00"]);
+    assert_shows(&typing(terminal, "\n0\nn\n"), 6, &["time zone UTC+03:00"]);
 }
 
 #[tokio::test]
 async fn the_screen_shows_a_symbol_without_its_amount() {
     let consortium = with_quota("500/1h").await;
     let table = "loan,id_number,dpd,overdue_amount\nA,#1,95,Rp 8500\n";
-    let exit = typed(&consortium.nodes[0], &list(2, ""), table, "n");
+    let exit = typed(&consortium.nodes[0], &list(2, ""), table, "- - - n");
     assert_shows(&exit, 6, &["Rp 8500", " rp "]);
 }
 
@@ -180,7 +190,7 @@ async fn outside_china_a_draft_has_the_local_time_zone() {
     let acme = &consortium.nodes[0];
     fs::write(acme.path("list.csv"), "loan,id_number,dpd\nA,28471936,95\n").expect("writable");
     // UTC says nothing about where a server's lender is, so the screen asks.
-    for (zone, keys) in [("Africa/Nairobi", "n\n"), ("UTC", "\n+03:00\nn\n")] {
+    for (zone, keys) in [("Africa/Nairobi", "\n0\nn\n"), ("UTC", "\n0\n+03:00\nn\n")] {
         let mut terminal = terminal(&list(2, "").split_whitespace().collect::<Vec<_>>());
         terminal.current_dir(acme.path("")).env("INTERLOCK_NODE", acme.api()).env("TZ", zone);
         assert_shows(&typing(terminal, keys), 6, &["time zone UTC+03:00"]);
@@ -203,12 +213,15 @@ async fn customers_and_activity_have_the_same_screen() {
 }
 
 #[tokio::test]
-async fn a_question_leads_to_every_field_and_many_columns_are_ignored_together() {
+async fn the_form_can_be_reopened_and_adds_up_the_overdue_amount() {
     let consortium = with_quota("500/1h").await;
-    let table = "loan,id_number,dpd,qa,qb,qc,qd,qe,qf,qg\nA,#1,0,1,2,3,4,5,6,7\n";
-    let keys = "- another instalment - - - - - - i n";
-    let done = typed(&consortium.nodes[0], &list(1, ""), table, keys);
-    assert_shows(&done, 6, &["i ignores", "qa 1 instalment", "NOT READ", "qg", "y confirms"]);
+    let table = "loan,id_number,dpd,qa,qb\nA,#1,95,3.00,0.50\n";
+    let done = typed(&consortium.nodes[0], &list(1, ""), table, "- 0 f 8 4,5 - 1 n");
+    assert_shows(
+        &done,
+        6,
+        &["No overdue amount is read", "4 qa (3.00)", "4 qa 3.00", "with 3.50 in arrears"],
+    );
 }
 
 #[tokio::test]
@@ -336,7 +349,7 @@ fn a_backtest_confirms_one_map_for_each_header() {
     let march = "--evidence acme@2026-03-31=march.csv";
     assert_shows(&run(march, ""), 3, &["march.csv needs a map"]);
     let maps = ["--map acme=acme-map.toml", "--map acme@2026-03-31=acme-2026-03-31-map.toml"];
-    assert_shows(&run(&format!("{march} --confirm-map"), "y - 1 loan y -"), 0, &maps);
+    assert_shows(&run(&format!("{march} --confirm-map"), "- 0 y - 1 loan y -"), 0, &maps);
     assert_shows(&run(&format!("{march} --yes {}", maps[0]), ""), 3, &["凭证"]);
     assert_shows(&run(&format!("{march} {}", maps.join(" ")), ""), 0, &["1 with evidence"]);
 }

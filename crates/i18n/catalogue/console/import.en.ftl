@@ -126,13 +126,13 @@ ui_import_code_value = In the file
 ui_import_code_meaning = Means
 ui_import_status =
     { $status ->
-        [RUNNING] Not repaid yet
-        [CURRENT] Current
-        [OVERDUE] Overdue
-        [SETTLED] Repaid in full
-        [WRITTEN_OFF] Written off
-        [SOLD] Sold
-        [REPORTED_IN_ERROR] Reported in error
+        [RUNNING] Active: flagged only if late
+        [CURRENT] Nothing overdue: ends its flag
+        [OVERDUE] Overdue: gets a flag
+        [SETTLED] Repaid in full: ends its flag
+        [WRITTEN_OFF] Written off unpaid: gets a flag
+        [SOLD] Sold: owed to somebody else
+        [REPORTED_IN_ERROR] Our mistake: withdraws its flag
         [SKIP] Not a loan: skip the row
        *[other] { $status }
     }
@@ -218,7 +218,41 @@ ui_import_gone =
     }
 ui_import_show_entries = Show or change how it is read
 ui_import_show_other_entries = Show the rest of the map
-ui_import_ignore_rest = Do not read the unknown columns that I leave open
+ui_import_form = Which column has each field?
+ui_import_form_accept = Accept the fields
+ui_import_form_change = Change the fields
+ui_import_form_none = None
+ui_import_form_more = More columns
+ui_import_form_number = ID number ({ $number })
+ui_import_form_agreed = Choose the number that the members have agreed on, or they will not find your borrowers.
+ui_import_form_hint =
+    { $field ->
+        [LOAN] No two of your loans may share it.
+        [ID_NUMBER] The borrower's national ID number.
+        [BVN] Only if the members have agreed on the BVN. If they use the NIN, choose none.
+        [DOCUMENT_TYPE] Needed if some of the numbers belong to passports or other documents.
+        [ROLE] Needed if some rows are about guarantors or other people.
+        [PHONE] The borrower's own.
+        [DAYS_OVERDUE] A count of days, or the date when the arrears began.
+        [STATUS] Such as active, repaid or written off. Its codes come next.
+        [OVERDUE_AMOUNT] Without it, even trivial arrears are flagged. Several columns are added up.
+        [BALANCE] All that is still owed. A loan with a balance does not count as repaid.
+        [GRANTED_AT] When the loan was paid out.
+        [CLOSED_AT] When the loan was repaid in full.
+        [NOTICE_REF] The reference of your notice to the borrower. Production settings require it for a flag.
+        [APPLIED_MEASURE] Needed if it differs between loans.
+        [SOLD] A mark, a date or an amount.
+        [WRITTEN_OFF] A mark, a date or an amount. Such a loan is unpaid, even with 0 days overdue.
+       *[ARREARS] Such as unpaid interest or a risk grade. A row that shows a debt there ends no flag.
+    }
+ui_import_caution =
+    { $caution ->
+        [NO_DAYS] No days overdue are read. Every loan with a current or repaid status loses its flag, however late it is.
+        [NO_AMOUNT] No overdue amount is read, so even trivial arrears are flagged.
+       *[UNREAD] Check that these unread columns show no debt, write-off, repayment or guarantor, or flags will be wrong: { $columns }
+    }
+ui_import_example_days = { $row } ({ $days } overdue)
+ui_import_upload_again = The console does not keep uploads after you sign out. Once the import is approved, upload “{ $file }” again, with the same options and any map.
 ui_import_caption = The file says: “{ $caption }”
 ui_import_unread = Columns that are not read
 ui_import_unread_hint = These have no effect. Check that none of them changes what a row means.
@@ -229,7 +263,7 @@ ui_import_doubt =
         [MISSPELT] Its title may be misspelt.
         [KEY] Several columns could be the loan number. Choose the one that no two loans share.
         [CONTRADICTS] It seems to show a debt on current or repaid loans. If it is read, those rows are refused.
-        [MAY_SHOW_DEBT] It may show that a loan is unpaid, written off or sold.
+        [UNCLEAR_CHECK] It may show that a loan is unpaid, written off or sold.
        *[other] { $doubt }
     }
 ui_import_codes = Codes in “{ $title }”
@@ -271,7 +305,7 @@ ui_import_qualifier =
         [PENALTY] Penalties or fees
         [TOTAL] A total
         [SUBTOTAL] The sum of other columns
-        [PART] Part of another column
+        [PART] One part of a sum
         [CURRENT] The present count
         [OR_AGE] Perhaps the loan's age
         [UNPAID] Due and unpaid
@@ -326,6 +360,7 @@ ui_import_setting_value =
         [POINT] Point: 1,234.50
         [COMMA] Comma: 1.234,50
         [COMMON] Like the other amounts
+        [CENTS] In cents: divided by 100
         [AS_WRITTEN] As written
         [UNKNOWN] Unknown: send no amounts
         [ALL] All loans
@@ -525,6 +560,10 @@ ui_cause_has_identifier = This column must not contain an ID, phone or card numb
 ui_cause_no_identifier = The ID number or another identifier is missing.
 ui_cause_no_number = The loan number is missing.
 ui_cause_empty = The value is missing.
+ui_cause_lost_zeros = Leading zeros differ from those of loans that you have flagged, probably because a spreadsheet removed them. Format the loan numbers as text, and export the list again. If the earlier numbers were wrong, report those loans as reported in error.
+ui_cause_many_loans = Many loans have this borrower's number. Check that it is not a placeholder that staff enter for different people.
+ui_cause_not_needed = This value cannot be used. The row is imported without it, because it reports no arrears.
+ui_cause_small_arrears = This column is only checked. No overdue amount is sent, so even trivial arrears are flagged. To apply your minimum, choose the columns of the overdue amount.
 ui_cause_no_days = The days overdue are missing.
 ui_cause_bad_days = This must be a whole number of days.
 ui_cause_no_date = The date of the loan or application is missing.
@@ -533,7 +572,7 @@ ui_cause_other_date = The row is dated more than a day away from the date that y
 ui_cause_bad_status = The meaning of this status has not been chosen.
 ui_cause_bad_kind = This must say “application” or “loan”.
 ui_cause_bad_measure = An overdue loan needs a known measure, such as FREEZE or LOCK.
-ui_cause_left_out = The cell is not one valid identifier, and is left out. The identity document is used.
+ui_cause_left_out = The cell is not one valid identifier, and is left out. The row's valid identifiers are used.
 ui_cause_other_role = The row is not about the borrower.
 ui_cause_not_a_person = The borrower is not a person.
 ui_cause_not_zero = This is not zero, although nothing is overdue.
@@ -603,6 +642,7 @@ ui_cause_stays_ended = It was repaid or successfully disputed before, and stays 
 ui_cause_conflict = A different report with the same date exists. Use a later date, or mark the list as a correction.
 ui_cause_superseded = A report with a later date exists.
 ui_cause_upheld = Not flagged, because a dispute about this loan was upheld. If the arrears are new, update the loan on the borrower’s page, and tick “These are new arrears”.
+ui_cause_field_ignored = The report is accepted without an invalid value that it does not need, such as a phone, loan date or balance.
 ui_cause_not_shared = This list does not share the new loan with the counter. To share it, tick “Let other members count the running loans”.
 ui_cause_flag_ended = Not flagged again, because its flag was withdrawn or has lapsed. Use a later date if it is still overdue.
 ui_cause_repaid_later = Not flagged, because it was reported as repaid later.

@@ -122,13 +122,13 @@ ui_import_code_value = 文件中的写法
 ui_import_code_meaning = 含义
 ui_import_status =
     { $status ->
-        [RUNNING] 未结清
-        [CURRENT] 正常
-        [OVERDUE] 逾期
-        [SETTLED] 已结清
-        [WRITTEN_OFF] 已核销
-        [SOLD] 已转让
-        [REPORTED_IN_ERROR] 误报
+        [RUNNING] 未结清：按逾期天数判断
+        [CURRENT] 正常，无逾期：解除标记
+        [OVERDUE] 逾期：报送标记
+        [SETTLED] 已结清：解除标记
+        [WRITTEN_OFF] 已核销，未还清：报送标记
+        [SOLD] 已转让：债权归他人
+        [REPORTED_IN_ERROR] 误报：撤回标记
         [SKIP] 不是借款，跳过该行
        *[other] { $status }
     }
@@ -214,7 +214,41 @@ ui_import_gone =
     }
 ui_import_show_entries = 查看或修改读取方式
 ui_import_show_other_entries = 查看映射的其余部分
-ui_import_ignore_rest = 未指定含义的未知列一律不读取
+ui_import_form = 各字段在哪一列？
+ui_import_form_accept = 确认字段
+ui_import_form_change = 修改字段
+ui_import_form_none = 无
+ui_import_form_more = 更多列
+ui_import_form_number = 身份证号（{ $number }）
+ui_import_form_agreed = 请选择各成员约定使用的号码，否则其他成员查不到本机构的借款人。
+ui_import_form_hint =
+    { $field ->
+        [LOAN] 每笔借款各不相同。
+        [ID_NUMBER] 借款人本人的身份证号。
+        [BVN] 如果各成员约定使用 BVN，请在此选择，NIN 选“无”。
+        [DOCUMENT_TYPE] 部分号码属于护照或其他证件时需要。
+        [ROLE] 部分行是保证人等其他人员时需要。
+        [PHONE] 借款人本人的号码。
+        [DAYS_OVERDUE] 天数，或开始逾期的日期。
+        [STATUS] 如未结清、已结清、已核销。下一步核对各代码的含义。
+        [OVERDUE_AMOUNT] 缺少此项时，极小额的逾期也会被标记。选择多列时取其合计。
+        [BALANCE] 尚欠的全部金额。仍有余额的借款不算结清。
+        [GRANTED_AT] 发放借款的日期。
+        [CLOSED_AT] 全部还清的日期。
+        [NOTICE_REF] 向借款人发出的告知的编号。生产环境设置下，报送标记必须提供。
+        [APPLIED_MEASURE] 各笔借款的措施不同时需要。
+        [SOLD] 标志、日期或金额。
+        [WRITTEN_OFF] 标志、日期或金额。即使逾期天数为 0，这类借款也未还清。
+       *[ARREARS] 如欠息或风险分类。这些列显示有欠款的行不会解除标记。
+    }
+ui_import_caution =
+    { $caution ->
+        [NO_DAYS] 未读取逾期天数。状态为正常或已结清的借款，无论逾期多久都会解除标记。
+        [NO_AMOUNT] 未读取逾期金额，因此极小额的逾期也会被标记。
+       *[UNREAD] 请确认以下不读取的列不表示欠款、核销、结清或保证人，否则标记会出错：{ $columns }
+    }
+ui_import_example_days = { $row }（逾期 { $days }）
+ui_import_upload_again = 退出登录后，控制台不保留上传的文件。导入获批后，请重新上传“{ $file }”，填写相同的选项，如有映射文件也请一并上传。
 ui_import_caption = 文件中的标题或说明：“{ $caption }”
 ui_import_unread = 不读取的列
 ui_import_unread_hint = 这些列不起任何作用。请确认其中没有会改变各行含义的内容。
@@ -225,7 +259,7 @@ ui_import_doubt =
         [MISSPELT] 列名可能拼错了。
         [KEY] 有多列可能是借据号，请选择能唯一标识每笔借款的那一列。
         [CONTRADICTS] 正常或已结清的借款在这一列似乎仍有欠款。如果读取，这些行将被退回。
-        [MAY_SHOW_DEBT] 这一列可能表明借款未还清、已核销或已转让。
+        [UNCLEAR_CHECK] 这一列可能表明借款未还清、已核销或已转让。
        *[other] { $doubt }
     }
 ui_import_codes = “{ $title }”列的代码
@@ -267,7 +301,7 @@ ui_import_qualifier =
         [PENALTY] 罚息或费用
         [TOTAL] 总额
         [SUBTOTAL] 其他几列之和
-        [PART] 另一列的一部分
+        [PART] 合计中的一部分
         [CURRENT] 当前值
         [OR_AGE] 也可能是借款的账龄
         [UNPAID] 到期未还
@@ -322,6 +356,7 @@ ui_import_setting_value =
         [POINT] 圆点：1,234.50
         [COMMA] 逗号：1.234,50
         [COMMON] 与其他金额相同
+        [CENTS] 以分为单位，除以 100
         [AS_WRITTEN] 按原数
         [UNKNOWN] 不确定，不报送金额
         [ALL] 所有借款
@@ -493,6 +528,10 @@ ui_cause_has_identifier = 这一列不能含有证件号、手机号或卡号。
 ui_cause_no_identifier = 缺少身份证号或其他身份标识。
 ui_cause_no_number = 缺少借据号。
 ui_cause_empty = 未填写。
+ui_cause_lost_zeros = 借据号与已标记借款的借据号仅开头的 0 不同，可能是表格软件去掉了 0。请将借据号设为文本格式后重新导出。如果此前的借据号有误，请将那些借款报告为误报。
+ui_cause_many_loans = 多笔借款使用同一个借款人号码。请确认它不是员工为不同客户填写的占位号码。
+ui_cause_not_needed = 该值无法使用。这一行不报告逾期，因此略去该值后照常导入。
+ui_cause_small_arrears = 该列仅用于核对。未报送逾期金额，因此极小的欠款也会被标记。如需适用本机构设定的最低金额，请指定逾期金额所在的列。
 ui_cause_no_days = 缺少逾期天数。
 ui_cause_bad_days = 应为整数天数。
 ui_cause_no_date = 缺少放款或申请日期。
@@ -501,7 +540,7 @@ ui_cause_other_date = 与所填的数据日期相差超过一天。
 ui_cause_bad_status = 尚未指定这种状态的含义。
 ui_cause_bad_kind = 应填写“申请”或“放款”。
 ui_cause_bad_measure = 逾期借款需要填写有效的措施，例如“暂停提款”或“锁定”。
-ui_cause_left_out = 不是一个有效的号码，已略去。该行按身份证件导入。
+ui_cause_left_out = 不是一个有效的号码，已略去。该行按其余有效号码导入。
 ui_cause_other_role = 该行不是借款人本人。
 ui_cause_not_a_person = 借款人不是自然人。
 ui_cause_not_zero = 没有逾期，但该金额不为零。
@@ -571,6 +610,7 @@ ui_cause_stays_ended = 此前已结清或异议成立，不会重新计入。
 ui_cause_conflict = 同一数据日期已有不同的报送。请使用更晚的日期，或勾选“更正旧名单”。
 ui_cause_superseded = 已有日期更晚的报送。
 ui_cause_upheld = 这笔借款的异议已成立，不再标记。如属新发生的逾期，请在借款人页面更新这笔借款，并勾选“这是异议成立后新发生的逾期”。
+ui_cause_field_ignored = 报送已受理；其中非必需的无效内容（如手机号、放款日期或余额）已忽略。
 ui_cause_not_shared = 本名单未将这笔新借款计入多头借贷统计。如需计入，请勾选“将未结清的借款计入多头借贷统计”。
 ui_cause_flag_ended = 原标记已撤回或失效，不再重复标记。如仍逾期，请使用更晚的数据日期。
 ui_cause_repaid_later = 这笔借款此后已报送结清，不再标记。

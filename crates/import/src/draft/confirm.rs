@@ -2,8 +2,9 @@
 
 use interlock_tables::mask_identifiers;
 
-use super::questions::{about_column, about_gone};
-use super::{Answer, ColumnDoubt, Draft, DraftColumn, Question, Questions};
+use super::form::AMOUNT;
+use super::questions::{about_gone, about_unchecked};
+use super::{Answer, Draft, DraftColumn, Questions};
 use crate::code::look_up;
 use crate::field::{Field, Qualifier, field_of};
 use crate::map::{GuessedEntries, IGNORE};
@@ -66,7 +67,7 @@ impl Draft {
         key.filter(is_own).map_or(title, String::as_str).to_owned()
     }
 
-    fn assign(&mut self, title: &str, name: &str) {
+    pub(super) fn assign(&mut self, title: &str, name: &str) {
         let key = self.key(title);
         if self.map.columns.get(&key).is_some_and(|it| field_of(it) == name) {
             return;
@@ -147,30 +148,37 @@ impl Draft {
                     questions.push(question);
                 }
             }
-            questions.extend(self.about_unread_columns());
         }
         let mut map = self.with_guesses();
+        let unchecked = self.unchecked_columns();
+        // Merely setting `confirmed` must not ignore these columns.
+        for column in unchecked.iter().filter(|it| it.read_as.is_none()) {
+            map.guessed.columns.remove(column.name());
+        }
+        questions.extend(about_unchecked(&unchecked));
         for (title, _) in &self.gone {
             map.columns.extend(self.given.columns.get(title).map(|it| (title.clone(), it.clone())));
         }
         map.add_to(file, text, &questions)
     }
 
-    /// For a map file only: the columns of a table without a known title, unless its header may be data.
-    fn about_unread_columns(&self) -> Vec<Question> {
-        let is_unknown = |it: &DraftColumn| {
-            it.read_as.is_none() && it.doubt.is_none() && mask_identifiers(&it.title) == it.title
+    /// For a map file, which has no form: the columns that may have a field that was not found.
+    fn unchecked_columns(&self) -> Vec<&DraftColumn> {
+        // The header of a table that does not open may be data.
+        let is_unknown =
+            |it: &DraftColumn| it.read_as.is_none() && mask_identifiers(&it.title) == it.title;
+        let has_no_known_title = self.problem.is_some() && self.columns.iter().all(is_unknown);
+        let lacks_amount = self.has_fields() && !self.reads(AMOUNT);
+        let is_unchecked = |it: &&DraftColumn| match it.read_as {
+            _ if it.key.is_some() || it.doubt.is_some() => false,
+            None => {
+                has_no_known_title
+                    || (self.has_fields() && it.is_telling)
+                    || (lacks_amount && it.has_sums)
+            }
+            Some(name) => name == Field::Arrears.name() && lacks_amount && it.has_sums,
         };
-        if !self.columns.iter().all(is_unknown) {
-            return Vec::new();
-        }
-        let question = |it: &DraftColumn| {
-            let column = DraftColumn { doubt: Some(ColumnDoubt::MayShowDebt), ..it.clone() };
-            let mut likely: Vec<_> = self.missing.iter().map(|names| names[0]).collect();
-            likely.extend(self.likely(&column));
-            about_column(&DraftColumn { likely, doubt: None, ..column })
-        };
-        self.columns.iter().filter(|it| it.key.is_none()).map(question).collect()
+        self.columns.iter().filter(is_unchecked).collect()
     }
 
     fn with_guesses(&self) -> Map {

@@ -15,12 +15,13 @@ use crate::field::Field;
 use crate::map::IGNORE;
 use crate::mapping::{Column, Mapping};
 
-/// Fewer rows show no pattern.
-const MIN_ROWS: u64 = 5;
 /// The most characters of a number that may count a customer's loans.
 const MAX_COUNT_CHARS: usize = 3;
 /// The fewest characters of an identity number.
 const MIN_DOCUMENT_CHARS: usize = 7;
+/// What is offered first for a new column whose title says nothing.
+const SIGNS_OF_DEBT: [Field; 5] =
+    [Field::Balance, Field::Arrears, Field::WrittenOff, Field::Sold, Field::Classification];
 
 impl Draft {
     pub(super) fn add_doubts(&mut self, mapping: &Mapping, profiles: &Profiles) {
@@ -28,10 +29,9 @@ impl Draft {
         let (keys, names) = (rival_keys(&all), self.kind.column_names());
         let has_document =
             all.iter().filter_map(|it| column_id_type(it.0.read_as()?)).any(IdType::is_document);
-        let lacks_status = self.kind != Kind::Customers && !mapping.has(Field::Status);
-        let lacks_sums = self.kind == Kind::Loans
-            && !mapping.has(Field::OverdueAmount)
-            && !mapping.has(Field::Balance);
+        let lacks_status = self.kind == Kind::Activity && !mapping.has(Field::Status);
+        self.may_end_flags =
+            all.iter().any(|(_, it)| it.current.rows + it.repaid.rows + it.unknown.rows > 0);
         for (index, &(column, profile)) in all.iter().enumerate() {
             let is_own =
                 self.needs_no_map || column.read_as().is_some_and(|it| it == column.place.title);
@@ -46,12 +46,12 @@ impl Draft {
             } else if let Some(name) = column.read_as() {
                 let owner = column_id_type(name).and_then(|_| other_person(&all[..index], column));
                 owner
-                    .or(has_free_text(column, shown).then_some(ColumnDoubt::MayShowDebt))
+                    .or(has_free_text(column, shown).then_some(ColumnDoubt::UnclearCheck))
                     .or(contradicts(column, profile).then_some(ColumnDoubt::Contradicts))
             } else if let Some((field, is_clear)) = check {
                 shown.proposal = is_clear.then_some(field);
                 shown.read_as = (!is_clear).then(|| field.name());
-                (!is_clear).then_some(ColumnDoubt::MayShowDebt)
+                (!is_clear).then_some(ColumnDoubt::UnclearCheck)
             } else if [names_party, names_staff].iter().any(|it| it(&folded(&column.place.title))) {
                 None
             } else if !has_document
@@ -60,26 +60,18 @@ impl Draft {
             {
                 Some(ColumnDoubt::LooksLike(Concern::Identifier(IdType::IdNumber)))
             } else {
-                let is_telling = self.kind == Kind::Loans
-                    && !column.hints.counts_other_days()
-                    && !profile.is_constant()
-                    && may_show_debt(profile);
-                // A first list often has only overdue loans, so its status tells no rows apart yet.
-                let is_unknown =
-                    || usual_name(&column.place.title, &self.kind.columns(), None).is_none();
-                let may_be_lacking =
-                    (lacks_status && profile.may_be_status()) || (lacks_sums && profile.has_sums());
-                (is_telling || (may_be_lacking && is_unknown())).then_some(ColumnDoubt::MayShowDebt)
+                // A first book often has only running loans, so its status tells no rows apart yet.
+                let may_be_status = lacks_status
+                    && profile.may_be_status()
+                    && usual_name(&column.place.title, &self.kind.columns(), None).is_none();
+                may_be_status.then_some(ColumnDoubt::LooksLike(Concern::Status))
             };
         }
     }
 
     /// The most likely answers about a column.
     pub(super) fn likely(&self, column: &DraftColumn) -> Vec<&'static str> {
-        use Field::{
-            Arrears, Balance, CaseRef, Classification, ClosedAt, Contract, Loan, OverdueAmount,
-            Remark, Settled, Sold, Status, WrittenOff,
-        };
+        use Field::{CaseRef, Classification, ClosedAt, Contract, Loan, Remark, Settled, Status};
         let names = |fields: &[Field]| fields.iter().map(|it| it.name()).collect();
         let Some(doubt) = &column.doubt else { return Vec::new() };
         let concern =
@@ -95,18 +87,6 @@ impl Draft {
                 self.kind.columns().iter().map(|it| it.name).filter(|it| !self.reads(it)).collect()
             }
             (None, ColumnDoubt::Key) => names(&[Loan, CaseRef, Contract]),
-            (None, ColumnDoubt::MayShowDebt) => names(&[
-                Balance,
-                OverdueAmount,
-                Arrears,
-                WrittenOff,
-                Sold,
-                Classification,
-                Status,
-                ClosedAt,
-                Settled,
-                Field::Role,
-            ]),
             (None, _) => Vec::new(),
         };
         self.choices(column.read_as.into_iter().chain(others))
@@ -125,10 +105,7 @@ impl Draft {
             let mut likely =
                 self.choices(lost.iter().copied().chain(usual).chain(column.likely.clone()));
             if likely == [IGNORE] {
-                likely = self.likely(&DraftColumn {
-                    doubt: Some(ColumnDoubt::MayShowDebt),
-                    ..DraftColumn::default()
-                });
+                likely = self.choices(SIGNS_OF_DEBT.iter().map(|it| it.name()));
             }
             let column = &mut self.columns[index];
             column.read_as = if is_renamed { Some(lost[0]) } else { usual }
@@ -228,15 +205,4 @@ fn contradicts(column: &Column, Profile { current, repaid, .. }: &Profile) -> bo
         Some(Field::Balance) => is_always(repaid),
         _ => false,
     }
-}
-
-/// Whether a column groups the rows, tells apart loans that would be cured, or shows too little to judge.
-fn may_show_debt(profile: &Profile) -> bool {
-    let is_telling = |RowGroup { rows, set, varies, .. }| {
-        let are_few = rows < MIN_ROWS && (profile.has_numbers() || profile.has_marks());
-        set > 0 && (set < rows || are_few || (varies && profile.has_codes()))
-    };
-    !profile.is_ever_set
-        || profile.groups_rows()
-        || [profile.current, profile.repaid, profile.unknown].into_iter().any(is_telling)
 }

@@ -1,24 +1,14 @@
 //! What the terminal and the console offer to change in a draft, beside its questions.
 
-use super::{ColumnDoubt, Draft, DraftColumn};
+use super::{Draft, DraftColumn};
 use crate::Setting;
 use crate::field::{Field, Qualifier};
-
-/// From this many on, unknown columns can be ignored together.
-const MANY_UNKNOWN: usize = 6;
 
 impl Draft {
     /// Whether a person has nothing to confirm.
     pub fn is_settled(&self) -> bool {
         let fits = self.map.is_confirmed() && !self.has_changes();
         self.is_complete() && (fits || self.needs_no_map)
-    }
-
-    /// The positions of the columns that are doubted only for their values, if there are many.
-    pub fn unknown_columns(&self) -> Vec<usize> {
-        let all =
-            self.positions(|it| it.doubt == Some(ColumnDoubt::MayShowDebt) && it.read_as.is_none());
-        if all.len() >= MANY_UNKNOWN { all } else { Vec::new() }
     }
 
     /// The positions of the columns that have a unit of their own, or may need one because
@@ -56,7 +46,7 @@ impl DraftColumn {
             Some(Field::Arrears | Field::Owed) => {
                 &[Is::Days, Is::Count, Is::Mark, Is::Principal, Is::Interest, Is::Penalty]
             }
-            Some(Field::OverdueAmount) => &[Is::Total, Is::Interest],
+            Some(Field::OverdueAmount) => &[Is::Total, Is::Interest, Is::Part],
             Some(Field::Days) => &[Is::Signed],
             Some(Field::OtherDays) => &[Is::Interest, Is::Signed],
             Some(Field::Interest) => &[Is::Unpaid, Is::Future],

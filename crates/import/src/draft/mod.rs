@@ -4,15 +4,19 @@ mod answer;
 mod confirm;
 mod doubts;
 mod editing;
+mod form;
 mod profile;
 mod questions;
 mod settings;
 mod survey;
 mod wording;
 
+use interlock_record::Country;
 use interlock_tables::{Concern, Layout, OpenError};
 
 pub use self::answer::Answer;
+pub use self::form::{Form, FormField};
+use self::profile::Shape;
 pub use self::questions::{Entry, Question, Questions};
 pub use self::settings::DraftSetting;
 pub use self::wording::describe_field;
@@ -31,6 +35,8 @@ pub struct Draft {
     pub captions: Vec<String>,
     /// The columns of the sheets that are read.
     pub columns: Vec<DraftColumn>,
+    /// The form of a loan list, until a person accepts it.
+    pub form: Option<Form>,
     /// The settings that matter for this file.
     pub settings: Vec<DraftSetting>,
     /// Its months, captions and symbols.
@@ -52,6 +58,9 @@ pub struct Draft {
     /// A generous estimate of the memory that a plan needs, in bytes.
     pub plan_bytes: u64,
     kind: Kind,
+    country: Country,
+    /// Whether some loans are, or may be, current or repaid.
+    may_end_flags: bool,
     /// The map before any answer.
     given: Map,
     /// The map's captions that the file lacks.
@@ -93,6 +102,9 @@ pub struct DraftColumn {
     proposal: Option<Field>,
     /// Whether its values look like amounts.
     has_sums: bool,
+    shape: Shape,
+    /// Whether its values may give some loans another state.
+    is_telling: bool,
 }
 
 /// One value of a coded column.
@@ -145,8 +157,8 @@ pub enum ColumnDoubt {
     Key,
     /// As it is read, it refuses rows of current or repaid loans.
     Contradicts,
-    /// It is not understood, but its values may change what some rows mean.
-    MayShowDebt,
+    /// It is recognised as a check, but its values may be names or notes.
+    UnclearCheck,
 }
 
 impl ColumnDoubt {
@@ -159,7 +171,7 @@ impl ColumnDoubt {
             Self::Owner(_) => "OWNER",
             Self::Key => "KEY",
             Self::Contradicts => "CONTRADICTS",
-            Self::MayShowDebt => "MAY_SHOW_DEBT",
+            Self::UnclearCheck => "UNCLEAR_CHECK",
         }
     }
 }
@@ -193,6 +205,10 @@ impl Draft {
         }
         if draft.lacks_dates() {
             draft.missing.push(&["observed_at", "application_date"]);
+        }
+        let is_self_explanatory = draft.needs_no_map && draft.missing.is_empty();
+        if !map.is_confirmed() && !is_self_explanatory {
+            draft.guess_form();
         }
         Ok(draft)
     }
@@ -231,6 +247,12 @@ impl Draft {
     pub fn refresh(&mut self, source: &Source) -> Result<(), Error> {
         let next = Self::read(source, self.kind, &self.map)?;
         let before = std::mem::replace(self, next);
+        if self.titles() == before.titles() {
+            self.form = before.form;
+        }
+        if self.has_fields() && self.form.is_none() {
+            self.drop_doubts_about_unread_columns();
+        }
         for column in &mut self.columns {
             let Some(old) = before.columns.iter().find(|it| it.title == column.title) else {
                 continue;
@@ -255,7 +277,7 @@ impl Draft {
     /// Whether any column is read as the field with this name.
     pub fn reads(&self, name: &str) -> bool {
         let is_suggestion = |it: &DraftColumn| {
-            matches!(it.doubt, Some(ColumnDoubt::New | ColumnDoubt::MayShowDebt))
+            matches!(it.doubt, Some(ColumnDoubt::New | ColumnDoubt::UnclearCheck))
         };
         self.columns.iter().any(|it| it.read_as == Some(name) && !is_suggestion(it))
     }
@@ -268,6 +290,7 @@ impl Draft {
     /// Whether nothing about the file itself is left open.
     pub fn is_complete(&self) -> bool {
         self.problem.is_none()
+            && self.form.is_none()
             && self.missing.is_empty()
             && self
                 .columns

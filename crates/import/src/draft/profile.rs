@@ -24,6 +24,16 @@ const MAX_AMOUNT: u64 = 1_000_000_000_000;
 /// The profile of each column, by its name.
 pub(super) struct Profiles(HashMap<String, Profile>);
 
+/// What a column's first values are.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) enum Shape {
+    Dates,
+    /// Amounts or counts. An empty column has this shape too.
+    #[default]
+    Numbers,
+    Codes,
+}
+
 #[derive(Default)]
 pub(super) struct Profile {
     /// Its first values. They may be identifiers.
@@ -48,7 +58,6 @@ pub(super) struct Profile {
     marks: usize,
     serials: usize,
     dates: usize,
-    has_gaps: bool,
     /// Whether a whole number is above zero, and one below.
     signs: [bool; 2],
 }
@@ -58,10 +67,6 @@ pub(super) struct Profile {
 pub(super) struct RowGroup {
     pub rows: u64,
     pub set: u64,
-    /// Whether their values differ.
-    pub varies: bool,
-    /// The hash of the first one.
-    first: Option<u64>,
 }
 
 impl Profiles {
@@ -99,7 +104,6 @@ impl Profiles {
             };
             group.rows += 1;
             group.set += u64::from(is_set(column, &text));
-            group.varies = group.varies || *group.first.get_or_insert(hash(&text)) != hash(&text);
         }
     }
 }
@@ -125,15 +129,11 @@ impl Profile {
         if let Ok(number @ (..=-1 | 1..)) = text.parse::<i32>() {
             self.signs[usize::from(number < 0)] = true;
         }
-        self.has_gaps = self.has_gaps || is_placeholder(text);
         if self.filled == MAX_SHAPED || is_placeholder(text) {
             return;
         }
         let has_digit = text.contains(|it: char| it.is_ascii_digit());
-        // Here such a number is more likely an amount than a spreadsheet's number of days.
-        let is_amount = text.parse::<f64>().is_ok_and(|it| it < 1e5);
-        let is_date = (!is_amount && moment(text, UtcOffset::default()).is_ok())
-            || (text.parse::<u64>().is_err() && is_foreign_date(text));
+        let is_date = is_date(text);
         // A currency may precede or follow it.
         let figure = text.trim_matches(|it: char| !it.is_ascii_digit());
         let is_number = figure.bytes().all(|it| it.is_ascii_digit() || b",. ".contains(&it))
@@ -171,19 +171,6 @@ impl Profile {
         self.signs[0] && self.signs[1]
     }
 
-    /// Whether loans in arrears have the same number as the others, in a list that is long enough to tell.
-    pub(super) fn is_constant(&self) -> bool {
-        const MIN_ROWS: usize = 20;
-        let has_others =
-            self.current.rows + self.repaid.rows + self.unknown.rows < self.filled as u64;
-        self.has_numbers()
-            && self.is_ever_set
-            && self.samples.len() == 1
-            && !self.has_gaps
-            && self.filled >= MIN_ROWS
-            && has_others
-    }
-
     /// Whether its values could be statuses: a few words or short codes, but not full names.
     pub(super) fn may_be_status(&self) -> bool {
         const MAX_STATUSES: usize = 16;
@@ -193,11 +180,6 @@ impl Profile {
             || self.longest <= MAX_MARK_CHARS
             || (self.has_codes() && self.dates == 0 && !self.has_sums());
         self.distinct.len() <= MAX_STATUSES && has_shape && !has_full_names
-    }
-
-    /// Whether its values could be yes and no.
-    pub(super) const fn has_marks(&self) -> bool {
-        self.marks > 0 && self.samples.len() <= 2
     }
 
     /// Whether its values could be the names of people.
@@ -211,11 +193,20 @@ impl Profile {
         self.distinct.len() <= MAX_CODES && !self.is_unique()
     }
 
-    /// Whether it sorts the rows into a few groups, as a status, a role or a repayment date does.
-    pub(super) fn groups_rows(&self) -> bool {
-        let has_words = self.all(self.words) && self.has_codes();
-        (self.distinct.len() > 1 && (has_words || self.has_marks()))
-            || (self.all(self.dates) && self.has_gaps)
+    /// Whether its words group the rows, as a role does, or it may show a debt on current or repaid loans.
+    pub(super) fn is_telling(&self) -> bool {
+        let has_marks = self.marks > 0 && self.samples.len() <= 2;
+        let is_coded = has_marks || (self.has_codes() && self.distinct.len() > 1);
+        let has_short_codes = self.has_codes() && self.longest == 1;
+        let may_be_debt = !has_short_codes && (self.has_numbers() || self.may_be_status());
+        let tells_apart = |group: &RowGroup| match (group.set, group.rows) {
+            (0, _) => false,
+            (1, 1) => may_be_debt || self.all(self.marks),
+            (set, rows) => set < rows || is_coded,
+        };
+        [self.current, self.repaid, self.unknown].iter().any(tells_apart)
+            || (is_coded && self.distinct.len() > 1 && self.numbers + self.dates == 0)
+            || (self.has_sums() && self.repaid.set + self.unknown.set > 0)
     }
 
     pub(super) fn is_unique(&self) -> bool {
@@ -226,6 +217,30 @@ impl Profile {
     pub(super) fn has_serials(&self) -> bool {
         self.all(self.serials) && self.is_unique()
     }
+}
+
+impl Shape {
+    pub(super) fn of(samples: &[String]) -> Self {
+        let filled = || samples.iter().filter(|it| !is_placeholder(it));
+        let has_digit = |text: &String| text.contains(|it: char| it.is_ascii_digit());
+        let is_grade = |text: &String| text != "0" && (text.len() == 1 || !has_digit(text));
+        // A large amount can pass for a timestamp.
+        let is_amount = |text: &str| text.parse::<f64>().is_ok() && text.len() != "20260131".len();
+        if filled().any(|it| (is_date(it) || is_foreign_date(it)) && !is_amount(it)) {
+            Self::Dates
+        } else if filled().next().is_some() && filled().all(is_grade) {
+            Self::Codes
+        } else {
+            Self::Numbers
+        }
+    }
+}
+
+fn is_date(text: &str) -> bool {
+    // Here such a number is more likely an amount than a spreadsheet's number of days.
+    let is_amount = text.parse::<f64>().is_ok_and(|it| it < 1e5);
+    (!is_amount && moment(text, UtcOffset::default()).is_ok())
+        || (text.parse::<u64>().is_err() && is_foreign_date(text))
 }
 
 fn is_set(column: &Column, text: &str) -> bool {

@@ -6,7 +6,7 @@ use super::wording::{describe_field, described, quoted, reason, setting_choice, 
 use super::{Answer, ColumnDoubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm};
 use crate::field::Field;
 use crate::map::IGNORE;
-use crate::{CodeMeaning, Error, Kind, Map, Setting, Source, Status, TermKind};
+use crate::{CodeMeaning, Error, Kind, Map, Setting, Source, TermKind};
 
 /// How often a file is inspected, each time with provisional answers to the questions so far.
 const MAX_ROUNDS: usize = 8;
@@ -64,6 +64,13 @@ impl Questions {
             provisional.answer(&question.choices[0].1);
             list.push(question);
             draft = survey(&provisional)?;
+        }
+        // A script does not count days from a column that is only guessed to date the arrears.
+        let is_assigned = |name: &str| {
+            map.entries().any(|it| it.1 == name) || draft.columns.iter().any(|it| it.title == name)
+        };
+        if draft.reads("overdue_since") && !is_assigned("overdue_since") {
+            draft.missing = kind.missing(|name| name != "overdue_since" && draft.reads(name));
         }
         let undecided = || draft.columns.iter().filter(|column| column.concern.is_some());
         list.extend(undecided().map(|column| {
@@ -186,7 +193,7 @@ fn about_sheets(names: Vec<String>) -> Option<Question> {
     })
 }
 
-pub(super) fn about_column(column: &DraftColumn) -> Question {
+fn about_column(column: &DraftColumn) -> Question {
     let choice = |name: &&'static str| {
         (describe_field(name).to_owned(), Answer::Columns(vec![(column.title.clone(), *name)]))
     };
@@ -216,6 +223,20 @@ pub(super) fn about_gone(title: &str) -> Question {
         takes_days: false,
         entry: Entry::new(&["columns"], String::new(), "remove or rename its entries".to_owned()),
     }
+}
+
+/// For a map file only: one question about all of these columns.
+pub(super) fn about_unchecked(columns: &[&DraftColumn]) -> Option<Question> {
+    let lines: Vec<_> = columns.iter().map(|it| format!("{} = \"\"", quoted(it.name()))).collect();
+    let hint = "fill in \"ignore\", or a field such as \"status\", \"balance\", \"written_off\" or \"overdue_amount\" (\"overdue_amount, part\" for columns that add up to it)";
+    (!lines.is_empty()).then(|| Question {
+        text: "Does any of these columns have a field that was not found?".to_owned(),
+        without_samples: None,
+        choices: Vec::new(),
+        is_required: false,
+        takes_days: false,
+        entry: Entry::new(&["columns"], lines.join("\n# "), hint.to_owned()),
+    })
 }
 
 /// It has no choices, since the answer is typed.
@@ -297,13 +318,14 @@ fn about_term(DraftTerm { kind, text, sample, .. }: &DraftTerm) -> Question {
 
 fn about_missing(name: &'static str, draft: &Draft) -> Question {
     let free = || draft.columns.iter().filter(|it| is_free(it));
-    let answer = |it: &DraftColumn, name| Answer::Columns(vec![(it.title.clone(), name)]);
-    let mut choices: Vec<_> = free().map(|it| (described(it), answer(it, name))).collect();
-    if name == Field::Days.name() && !draft.reads(Field::Status.name()) {
-        choices.extend(free().map(|it| {
-            (format!("none, but {} is the status", described(it)), answer(it, Field::Status.name()))
-        }));
-    }
+    let choice =
+        |it: &DraftColumn| (described(it), Answer::Columns(vec![(it.title.clone(), name)]));
+    // Every column is offered, so that each has its usual number.
+    let choices = if free().next().is_some() {
+        draft.columns.iter().map(choice).collect()
+    } else {
+        Vec::new()
+    };
     let mut entry = title_entry(name);
     // No column is drafted until the table opens.
     if draft.problem.is_some() && free().next().is_some() {
@@ -325,26 +347,15 @@ fn about_missing(name: &'static str, draft: &Draft) -> Question {
 
 fn about_code(column: &DraftColumn, code: &DraftCode, draft: &Draft) -> Question {
     let (value, is_status) = (quoted(&code.value), column.read_as == Some(Field::Status.name()));
-    let mut names = column.code_choices.clone();
-    names.retain(|it| !code.takes_days || *it != Status::Running.name());
+    let names = &column.code_choices;
     let choice = |name: &&'static str| {
         let (title, value) = (column.title.clone(), code.value.clone());
         ((*name).to_owned(), Answer::Code { title, value, meaning: CodeMeaning::of(name) })
     };
-    let mut choices: Vec<_> = names.iter().map(choice).collect();
+    let choices = names.iter().map(choice).collect();
     let mut hint = format!("fill in one of {}", names.join(", "));
     if code.takes_days {
         hint += "; no column is read as days_overdue, so give OVERDUE its days, as in { status = \"OVERDUE\", days = 61 }";
-        let counts = draft
-            .columns
-            .iter()
-            .filter(|it| is_free(it) && it.samples.iter().any(|it| it.parse::<i16>().is_ok()));
-        choices.extend(counts.map(|it| {
-            (
-                format!("first read the days overdue from {}", described(it)),
-                Answer::Columns(vec![(it.title.clone(), Field::Days.name())]),
-            )
-        }));
     }
     let own = [
         "codes",

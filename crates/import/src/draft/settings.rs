@@ -1,7 +1,7 @@
 //! Drafts the settings that a file proves, and leaves the others open.
 
 use super::profile::Profiles;
-use super::survey::mask_cell;
+use super::survey::{mask_cell, mask_figure};
 use crate::field::Field;
 use crate::mapping::{Column, Mapping};
 use crate::{Kind, Setting};
@@ -46,6 +46,10 @@ pub(super) fn find(mapping: &Mapping, profiles: &Profiles) -> Vec<DraftSetting> 
             (Setting::DateFormat, None) if !samples.is_empty() => &setting.choices()[..2],
             _ => setting.choices(),
         };
+        let masked = |sample: &String| match setting {
+            Setting::CaptionDate | Setting::DaysApplyTo => mask_cell(sample),
+            _ => mask_figure(sample),
+        };
         Some(DraftSetting {
             setting,
             is_new: is_confirmed && value.is_none(),
@@ -54,7 +58,7 @@ pub(super) fn find(mapping: &Mapping, profiles: &Profiles) -> Vec<DraftSetting> 
                 .map(|it| it.to_string())
                 .chain(usual.iter().map(ToString::to_string))
                 .collect(),
-            samples: samples.iter().map(|it| mask_cell(it)).collect(),
+            samples: samples.iter().map(masked).collect(),
         })
     };
     Setting::ALL.into_iter().filter_map(draft).collect()

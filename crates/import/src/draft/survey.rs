@@ -2,18 +2,22 @@
 
 use std::collections::BTreeMap;
 
+use interlock_record::Country;
 use interlock_tables::{
     Concern, Entry, OpenObstacle, Outcome, Outline, Skip, Summary, Table, column_id_type, mask,
     match_titles,
 };
 
-use super::profile::{Profile, Profiles};
+use super::profile::{Profile, Profiles, Shape};
 use super::{ColumnDoubt, Draft, DraftCode, DraftColumn, DraftTerm, settings};
 use crate::field::{Field, Qualifier, field_of};
 use crate::map::IGNORE;
 use crate::mapping::{Column, FileCode, Mapping, mask_caption};
 use crate::refused::ADDED_TITLES;
 use crate::{Error, Kind, Map, Source, TermKind};
+
+const MIN_PHONE_DIGITS: usize = 9;
+const MAX_AMOUNT_DIGITS: usize = 14;
 
 impl Draft {
     /// Reads the file once. `proposed` gives fields to columns that would not be read.
@@ -44,6 +48,9 @@ impl Draft {
             hidden_rows: 0,
             plan_bytes: 0,
             kind,
+            country: source.country,
+            form: None,
+            may_end_flags: false,
             given: map.clone(),
             terms: Vec::new(),
             lost_captions: Vec::new(),
@@ -175,6 +182,7 @@ impl Draft {
             };
             if !unread.is_routine {
                 column.concern = Some(concern);
+                column.is_telling = !matches!(concern, Concern::Identifier(_));
                 column.doubt = Some(
                     unread
                         .doubted_by
@@ -195,10 +203,9 @@ impl Draft {
             if self.map.is_confirmed() && column.key.is_none() {
                 (column.is_new, column.doubt) = (true, Some(ColumnDoubt::New));
             }
-            let is_identifier = column.read_as.and_then(column_id_type).is_some()
-                || matches!(column.concern, Some(Concern::Identifier(_)));
-            let hide = if is_identifier { mask } else { mask_cell };
-            column.samples = column.samples.iter().map(|it| hide(it)).collect();
+            column.shape = Shape::of(&column.samples);
+            column.samples =
+                column.samples.iter().map(|it| column.masked(it, self.country)).collect();
         }
         if !self.columns.is_empty() {
             self.missing = self.kind.missing(|name| self.reads(name));
@@ -220,6 +227,21 @@ impl Draft {
 }
 
 impl DraftColumn {
+    fn masked(&self, sample: &str, country: Country) -> String {
+        let has_figures = |it: Field| it.is_date() || it.is_event() || it.is_sum(self.qualifiers);
+        if self.read_as.and_then(column_id_type).is_some() {
+            mask(sample)
+        } else if self.read_as.and_then(Field::named).is_some_and(has_figures) {
+            mask_figure(sample)
+        } else if matches!(self.concern, Some(Concern::Identifier(_))) {
+            mask(sample)
+        } else if is_plain_amount(sample, country) {
+            sample.to_owned()
+        } else {
+            mask_cell(sample)
+        }
+    }
+
     /// Adds what one sheet says about it.
     fn add(&mut self, column: &Column, profile: &Profile, mapping: &Mapping) {
         self.samples.clone_from(&profile.samples);
@@ -227,9 +249,14 @@ impl DraftColumn {
         self.read_as = self.read_as.or(column.read_as());
         self.anchored.clone_from(&column.place.anchored);
         self.key.clone_from(&column.place.named_by);
-        let Some(label) = &column.label else { return };
-        self.qualifiers = label.qualifiers;
+        self.is_telling = profile.is_telling() && !column.hints.counts_other_days();
         let entry = self.key.as_ref().and_then(|it| mapping.map.columns.get(it));
+        let Some(label) = &column.label else {
+            // An identity number may be marked as a BVN.
+            self.qualifiers = entry.and_then(|it| it.parse().ok()).unwrap_or_default();
+            return;
+        };
+        self.qualifiers = label.qualifiers;
         let is_stated = mapping.map.is_confirmed() || entry.is_some_and(|it| it.contains(','));
         if label.field.is_days() && profile.has_both_signs() && !is_stated {
             self.qualifiers = self.qualifiers.with(Qualifier::Signed);
@@ -264,4 +291,27 @@ impl DraftColumn {
 pub(super) fn mask_cell(text: &str) -> String {
     // This is how a workbook gives a date.
     mask_caption(text.trim_end_matches("T00:00:00.000"))
+}
+
+/// A cell that is read as an amount or a date. The column may be the wrong one, so long numbers are
+/// shown only if they are round or have cents.
+pub(super) fn mask_figure(text: &str) -> String {
+    let digits = text.bytes().filter(u8::is_ascii_digit).count();
+    let has_cents = text.rsplit_once(['.', ',']).is_some_and(|it| it.1.len() == 2);
+    let is_round = digits <= MAX_AMOUNT_DIGITS && (has_cents || text.ends_with("00"));
+    let is_figure = text.ends_with(|it: char| it.is_ascii_digit())
+        && text.matches(char::is_alphabetic).count() <= "KES".len();
+    if is_figure && (digits <= MIN_PHONE_DIGITS || is_round) {
+        text.to_owned()
+    } else {
+        mask_cell(text)
+    }
+}
+
+/// Whether a number is too short or too round to be an identifier in this country.
+fn is_plain_amount(text: &str, country: Country) -> bool {
+    let whole = text.split_once('.').map_or(text, |it| it.0);
+    let is_short = whole.len() < MIN_PHONE_DIGITS && country.has_distinctive_numbers();
+    let is_round = whole.len() <= MIN_PHONE_DIGITS && whole.ends_with("000");
+    text.parse::<f64>().is_ok() && (is_short || is_round)
 }

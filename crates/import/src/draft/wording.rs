@@ -96,7 +96,7 @@ pub(super) fn reason(column: &DraftColumn) -> String {
         Some(ColumnDoubt::Misspelt) => "Its title may be misspelt.".to_owned(),
         Some(ColumnDoubt::Key) => "The loan number must differ between all of your loans, and it is not clear which column does.".to_owned(),
         Some(ColumnDoubt::Contradicts) => "It looks like a debt, but current or repaid loans have it too.".to_owned(),
-        Some(ColumnDoubt::MayShowDebt) => "It may show that a loan is unpaid, written off or sold.".to_owned(),
+        Some(ColumnDoubt::UnclearCheck) => "It may show that a loan is unpaid, written off or sold.".to_owned(),
         Some(ColumnDoubt::New) | None => "The map does not have it.".to_owned(),
     }
 }
@@ -105,7 +105,7 @@ pub(super) const fn setting_question(setting: Setting) -> &'static str {
     match setting {
         Setting::DateFormat => "Do dates begin with the day or the month?",
         Setting::DecimalMark => "Is the decimal mark a point or a comma?",
-        Setting::AmountUnit => "How much of your currency is an amount of 1?",
+        Setting::AmountUnit => "What unit are the amounts in?",
         Setting::DaysApplyTo => {
             "Some repaid loans have days overdue. To which loans do the days apply?"
         }
@@ -122,6 +122,13 @@ pub(super) fn setting_choice(value: &str) -> &str {
         "YMD" => "the year first",
         "." => "a point, as in 1,250.50",
         "," => "a comma, as in 1.250,50",
+        "1" => "as written",
+        "1000" => "in thousands",
+        "1000000" => "in millions",
+        "10000" => "in ten thousands",
+        "100000" => "in lakhs (100,000)",
+        "10000000" => "in crores (10,000,000)",
+        "0.01" => "in cents",
         "unknown" => "unknown: check the amounts, but do not send them",
         "running" => "running loans only: the others keep an old count",
         "all" => "all loans: refuse these rows",

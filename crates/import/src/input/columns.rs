@@ -2,6 +2,8 @@
 
 use interlock_tables::{Concern, Mistakes, Unread, cause};
 
+use crate::field::Field;
+use crate::mapping::Column;
 use crate::{Error, Input};
 
 impl Input {
@@ -63,6 +65,9 @@ impl Input {
     }
 
     pub(super) fn reads(&self, name: &str) -> bool {
+        if name == Field::OverdueSince.name() {
+            return self.mapping.columns().any(Column::dates_arrears);
+        }
         self.layout.sheets.iter().flat_map(|sheet| &sheet.columns).any(|(_, it)| *it == name)
     }
 }

@@ -116,14 +116,20 @@ impl Input {
         let mut table = source.open(R::KIND, &columns, map)?;
         let mut mapping = Mapping::new(&table, R::KIND, map, &BTreeMap::new());
         let read = Self::read_table(source.clone(), table, mapping, reader, progress)?;
-        if !read.0.mapping.has_one_unknown_role() {
+        // Both findings change how earlier rows are read.
+        let has_one_unknown_role = read.0.mapping.has_one_unknown_role();
+        let has_rounded_ids = read.0.mapping.has_rounded_ids;
+        if !has_one_unknown_role && !has_rounded_ids {
             return Ok(read);
         }
         drop(read);
         reader.reset();
         table = source.open(R::KIND, &columns, map)?;
         mapping = Mapping::new(&table, R::KIND, map, &BTreeMap::new());
-        mapping.accept_any_role();
+        mapping.has_rounded_ids = has_rounded_ids;
+        if has_one_unknown_role {
+            mapping.accept_any_role();
+        }
         Self::read_table(source, table, mapping, reader, progress)
     }
 
@@ -301,11 +307,11 @@ impl Input {
 
     /// A row without a key may be about any loan of its borrower.
     fn note_unread(&mut self, key: Option<String>, row: &Row<'_>) {
-        match key {
-            Some(key) => _ = self.unread_keys.insert(hash(key.as_str())),
-            None => {
-                self.unread_keys.extend(row.identifiers().iter().flatten().map(identifier_hash));
-            }
+        if let Some(key) = key {
+            self.unread_keys.insert(hash(key.as_str()));
+        } else {
+            let row = self.mapping.with_bvn_mark(*row);
+            self.unread_keys.extend(row.identifiers().iter().flatten().map(identifier_hash));
         }
     }
 

@@ -6,6 +6,7 @@ use interlock_record::{Span, Time};
 use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
 
+use super::relief::is_needed;
 use crate::code::{Fact, Grade};
 use crate::field::{Field, Qualifier};
 use crate::mapping::{Cell, Fields, Stated, Title, contradiction};
@@ -87,7 +88,7 @@ impl Claim<'_> {
     pub(super) fn check(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
         match self.status {
             LoanStatus::Current | LoanStatus::Settled => {
-                row.check_readable(|_| true)?;
+                row.check_readable(|it| is_needed(it, self.status, row))?;
                 self.check_easing(row)
             }
             LoanStatus::Overdue => {
@@ -97,7 +98,7 @@ impl Claim<'_> {
             }
             // Its flag does not depend on the days overdue.
             LoanStatus::WrittenOff => self.check_arrears(row).map(|()| self.check_dates(row).err()),
-            _ => row.check_readable(|_| true).map(|()| None),
+            _ => row.check_readable(|it| is_needed(it, self.status, row)).map(|()| None),
         }
     }
 
@@ -108,8 +109,9 @@ impl Claim<'_> {
     fn check_easing(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
         let is_settled = self.status == LoanStatus::Settled;
         // A current loan may have any balance.
-        if let Some((_, cause)) =
-            row.damaged_checks().find(|it| is_settled || it.0 != Field::Balance)
+        if let Some((_, cause)) = row
+            .damaged_checks()
+            .find(|it| is_needed(it.0, self.status, row) && (is_settled || it.0 != Field::Balance))
         {
             return Err(cause.clone());
         }
@@ -225,7 +227,10 @@ impl Claim<'_> {
         let owes_interest =
             self.basis.is(Qualifier::Interest) || row.all(Field::Interest).any(Cell::is_positive);
         let balance = row.all(Field::Balance).find(is_zero).filter(|_| !owes_interest);
-        let nothing = row.all(Field::OverdueAmount).find(is_zero);
+        let nothing = row
+            .all(Field::OverdueAmount)
+            .filter(is_zero)
+            .find(|it| !it.is(Qualifier::Part) || row.nothing_overdue().is_some());
         self.refuse(
             nothing.or(principal.filter(|_| has_no_interest)).or(balance),
             "nothing is owed",
@@ -246,9 +251,9 @@ impl Claim<'_> {
             || row.all(Field::Remark).any(|it| it.says(Fact::Extended))
     }
 
-    /// Whether the status follows from the days overdue alone.
+    /// Whether the status follows from the days overdue alone, or from the zero amount that replaces them.
     pub(super) fn rests_on_days(&self) -> bool {
-        self.basis.field().is_days()
+        self.basis.field().is_days() || self.basis.field() == Field::OverdueAmount
     }
 
     /// Whether a value such as `M12` may count the months since the loan was granted.

@@ -32,14 +32,14 @@ const DOUBTFUL_UNIT: Cause =
 pub struct Amounts {
     /// The outstanding balance.
     pub balance: Option<u64>,
-    /// The whole amount in arrears. Columns for only the principal or the interest do not give it.
+    /// The whole amount in arrears. Columns for the principal and the interest give it only if a map says so.
     pub overdue: Option<u64>,
 }
 
 impl Amounts {
     /// A row's amounts, and a warning if the overdue amount is not sent as it is written.
     pub(super) fn of(row: &Fields<'_>, status: LoanStatus) -> (Self, Option<Cause>) {
-        let warning = |cause: Cause| Some(cause.under(only(row, Field::OverdueAmount)?.title()));
+        let warning = |cause: Cause| Some(cause.under(overdue_cell(row)?.title()));
         if row.damaged_checks().next().is_some() {
             return (Self::default(), None);
         }
@@ -47,12 +47,7 @@ impl Amounts {
             return (Self::default(), warning(DOUBTFUL_UNIT));
         }
         let sums = |field| row.all(field).filter(|it| it.is_sum()).filter_map(Cell::amount);
-        let exact = |field| {
-            let cell = only(row, field)
-                .filter(|it| !it.is_ambiguous() && it.unit() != Some(Unit::Unknown))?;
-            cell.amount().filter(|it| *it > 0 || cell.is_zero())
-        };
-        let balance = exact(Field::Balance);
+        let balance = only(row, Field::Balance).and_then(exact);
         // The node compares a written-off loan's balance with its minimum too, if it is sent.
         let due = sums(Field::WrittenOff).chain(sums(Field::Balance).filter(|_| balance.is_none()));
         let due = due.filter(|_| status == LoanStatus::WrittenOff);
@@ -62,17 +57,15 @@ impl Amounts {
             .chain(possible_arrears(row))
             .max();
         // The node refuses an overdue loan of which nothing is overdue.
-        let stated = exact(Field::OverdueAmount)
+        let stated = stated_overdue(row)
             .filter(|it| Some(*it) >= largest_part && (*it > 0 || status != LoanStatus::Overdue));
         let stated = stated.filter(|_| row.check_readable(|it| !it.is_date()).is_ok());
         let overdue = stated.map(|it| with_charges(it, row));
         let warning = match overdue {
-            None if only(row, Field::OverdueAmount).is_some_and(Cell::is_positive) => {
-                warning(cause!(
-                    PartialAmount,
-                    "this is unclear or may not be all that is overdue, so it is not sent"
-                ))
-            }
+            None if overdue_cell(row).is_some_and(Cell::is_positive) => warning(cause!(
+                PartialAmount,
+                "this is unclear or may not be all that is overdue, so it is not sent"
+            )),
             _ if overdue == stated => None,
             _ => warning(cause!(
                 ChargesAdded,
@@ -81,6 +74,33 @@ impl Amounts {
         };
         (Self { balance, overdue }, warning)
     }
+}
+
+fn exact(cell: &Cell<'_>) -> Option<u64> {
+    if cell.is_ambiguous() || cell.unit() == Some(Unit::Unknown) {
+        return None;
+    }
+    cell.amount().filter(|it| *it > 0 || cell.is_zero())
+}
+
+/// The row's only overdue amount, or the sum of its parts. An empty part may be the largest, so it leaves the sum unknown.
+fn stated_overdue(row: &Fields<'_>) -> Option<u64> {
+    let cell = overdue_cell(row)?;
+    if !cell.is(Qualifier::Part) {
+        return exact(cell);
+    }
+    row.overdue_amounts().try_fold(0, |sum: u64, part| {
+        let part = part?;
+        sum.checked_add(if part.has_figure() { exact(&part)? } else { part.amount()? })
+    })
+}
+
+/// The row's only overdue amount, or the largest of its parts.
+fn overdue_cell<'c, 'a>(row: &'c Fields<'a>) -> Option<&'c Cell<'a>> {
+    if row.all(Field::OverdueAmount).all(|it| it.is(Qualifier::Part)) {
+        return row.all(Field::OverdueAmount).max_by_key(|it| it.amount());
+    }
+    only(row, Field::OverdueAmount)
 }
 
 /// Why an amount that [`Amounts::of`] has not taken is left out; nothing if the row states none.
@@ -102,7 +122,7 @@ pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<Cause> {
         because(&format!("a cell is damaged ({cause})"))
     } else if has_unknown_unit || may_have_other_unit(row) {
         because("it may be in another currency or unit")
-    } else if only(row, field).is_none() {
+    } else if only(row, field).is_none() && !row.has_qualified(field, Qualifier::Part) {
         because("several columns give it: ignore all but one in a map")
     } else if cell.is_some_and(Cell::is_negative) {
         because("it is negative")
@@ -113,7 +133,7 @@ pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<Cause> {
 
 fn may_have_other_unit(row: &Fields<'_>) -> bool {
     row.marked(Field::Currency).is_some()
-        || only(row, Field::OverdueAmount).is_some_and(|it| has_doubtful_unit(it, row))
+        || overdue_cell(row).is_some_and(|it| has_doubtful_unit(it, row))
 }
 
 /// Unpaid interest, which may be overdue as well.

@@ -2,10 +2,13 @@
 
 mod agreement;
 mod apply;
+mod days;
 mod details;
+mod doubts;
 mod plan;
 mod quota;
 mod read;
+mod relief;
 mod standing;
 mod states;
 mod unread;
@@ -348,7 +351,8 @@ impl Plan {
                 status: loan.status.into(),
                 days_overdue: loan.days_overdue.into(),
                 applied_measure: loan.applied_measure.map(wire),
-                record_activity: loan.granted_at.is_some(),
+                record_activity: self.options.record_activity
+                    && (loan.is_in_arrears() || loan.status == v1::LoanStatus::Current),
                 granted_at: loan.granted_at.or(loan.stated_grant).map(timestamp),
                 correction: self.options.correction,
                 notice_ref: text.note,

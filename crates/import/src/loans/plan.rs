@@ -98,6 +98,8 @@ impl LoanList {
             }
             standing => standing?,
         };
+        plan.check_leading_zeros(node, &standing).await?;
+        plan.warn_of_unsent_arrears();
         plan.order(&standing);
         plan.accept_known_repayments(node).await?;
         if lacks_flags || plan.queue.iter().any(Queued::eases) {
@@ -132,6 +134,9 @@ impl Plan {
             .filter(|id| self.input.rows.fate(self.items.get(*id).row) == RowOutcome::Applied);
         let batches = self.items.batches_by_borrower(ids);
         let batches: Vec<_> = batches.iter().map(Vec::as_slice).collect();
+        for batch in &batches {
+            self.warn_of_many_loans(batch);
+        }
         let listed: usize = batches.iter().map(|it| it.len()).sum();
         let (mut meter, mut superseded) = (Meter::start(Stage::Planning, listed, progress), 0);
         let patient = &node.with_timeout(batch_timeout(node.timeout(), listed));
@@ -271,8 +276,7 @@ impl Plan {
             .then(|| batch.iter().copied().filter(|id| !refused.contains(id)).collect())
     }
 
-    /// Leaves out the amounts, buyers and applications for which reports may have been refused, since they are
-    /// optional. Returns whether there were any.
+    /// Leaves out the optional fields for which reports may have been refused. Returns whether there were any.
     fn drop_refused_details(&mut self, batch: &[ItemId], outcomes: &[v1::LoanOutcome]) -> bool {
         let mut has_dropped = false;
         for (&id, outcome) in batch.iter().zip(outcomes) {

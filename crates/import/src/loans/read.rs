@@ -6,9 +6,12 @@ use interlock_wire::v1::LoanStatus;
 
 use super::Options;
 use super::agreement::{Claim, Fillers, NegativeAmounts};
+use super::days::days_overdue;
 use super::details::{Amounts, BAD_APPLICATION, application, buyer, why_left_out};
+use super::relief::unreadable_extras;
 use super::unread::UnreadColumns;
-use crate::field::{Field, Qualifier};
+use crate::borrower::Purpose;
+use crate::field::Field;
 use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Text, sort_by_preference};
 use crate::mapping::{Cell, Fields, Stated, Title, contradiction};
@@ -26,7 +29,7 @@ const FUTURE_GRANT: Cause = Cause::of_field(
     "granted_at",
     "granted_at: this loan date is left out, because it is after the date of this import",
 );
-const MONTH: Span = Span::from_days(31);
+pub(super) const MONTH: Span = Span::from_days(31);
 
 /// What a row says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -88,22 +91,17 @@ impl Reader for LoanReader<'_> {
     }
 
     fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Loan>, Unusable> {
-        row.get(Field::OtherDays)?;
         let application = application(row);
         self.fillers.add(row);
         let (key, as_of) = (number(row)?, self.options.as_of);
         let status = row.stated_status()?;
         let other_date = self.check_date(row)?;
-        // The loan date is optional, unless the activity is recorded.
         let grant = row.date(Field::GrantedAt);
         let unread_grant = match &grant {
             Ok(date) => date.is_some_and(|it| it.0 > self.end_of_day()).then_some(FUTURE_GRANT),
             Err(_) => Some(UNREAD_GRANT),
         };
-        let granted_at = match grant {
-            Err(_) if !self.options.record_activity => None,
-            date => date?,
-        };
+        let granted_at = grant.as_ref().ok().copied().flatten();
         if status.is_some() {
             row.omit(|it| self.omitted.contains(it.title()));
         }
@@ -111,20 +109,21 @@ impl Reader for LoanReader<'_> {
         let is_in_arrears = matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff);
         self.fillers.has_overdue_row |= is_in_arrears;
         let applied_measure = is_in_arrears.then(|| self.measure(row)).transpose()?;
-        let is_running = is_in_arrears || status == LoanStatus::Current;
         let stated_grant =
             granted_at.map(|it| it.0).filter(|at| *at <= self.end_of_day()).map(|at| at.min(as_of));
-        let granted_at = match granted_at.map(|it| it.0) {
-            _ if !(self.options.record_activity && is_running) => None,
-            None => {
-                let cause = cause!(NoDate, "expected the loan date, to record the activity");
-                return Err(cause.under_field("granted_at").into());
+        let granted_at = match status {
+            _ if !self.options.record_activity => None,
+            // Without a date, the node accepts only a current loan that it already knows.
+            LoanStatus::Current => stated_grant,
+            _ if is_in_arrears => {
+                let missing = cause!(NoDate, "expected the loan date, to record the activity");
+                let (at, _) = grant?.ok_or_else(|| missing.under_field("granted_at"))?;
+                stated_grant.or(Some(at))
             }
-            Some(at) if at <= self.end_of_day() => Some(at.min(as_of)),
-            later => later,
+            _ => None,
         };
-        let unread_grant = unread_grant.filter(|_| granted_at.is_none());
-        let (mut identifiers, mut warnings) = row.identifiers()?;
+        let purpose = if is_in_arrears { Purpose::Record } else { Purpose::Relief };
+        let (mut identifiers, mut warnings) = row.identifiers(purpose)?;
         if identifiers.is_empty() {
             let cause = cause!(NoIdentifier, "expected an identity number, or another identifier");
             return Err(cause.into());
@@ -136,7 +135,12 @@ impl Reader for LoanReader<'_> {
         warnings.extend(application.is_none().then_some(BAD_APPLICATION));
         let application = application.unwrap_or_default();
         let (has_buyer, has_application) = (!buyer.is_empty(), !application.is_empty());
-        let note = row.value(Field::Notice)?.unwrap_or_default();
+        let note = if is_in_arrears {
+            row.value(Field::Notice)?.unwrap_or_default()
+        } else {
+            warnings.extend(unreadable_extras(row, status));
+            row.value(Field::Notice).ok().flatten().unwrap_or_default()
+        };
         let text = Text { key, note, buyer, application, identifiers };
         let data = Loan {
             status,
@@ -233,14 +237,29 @@ impl LoanReader<'_> {
         granted_at: Stated<'a, Time>,
     ) -> Result<(LoanStatus, u16, Option<Cause>), Unusable> {
         let (until, has_status) = (self.end_of_day(), status.is_some());
-        let ending =
-            Ending { status: row.status(status, until)?, granted_at, closed_at: row.closed_at()? };
+        let marked = row.status(status, until)?;
+        let is_settled = matches!(marked, Some((Status::Settled, _)));
+        let closed_at = match row.closed_at() {
+            Err(_) if is_settled && row.is_confirmed => None,
+            date => date?,
+        };
+        // A mistyped loan date must not count against a repayment.
+        let is_mistyped = closed_at.is_some() && granted_at.is_some_and(|it| it.0 > until);
+        let ending = Ending {
+            status: marked,
+            granted_at: if is_settled || is_mistyped { None } else { granted_at },
+            closed_at,
+        };
         let ended = ending.status(until)?;
         match ended.filter(|_| self.has_days_of_running_loans) {
             None | Some((Status::Running | Status::Current | Status::Overdue, _)) => {}
-            Some(_) => row.omit(Cell::counts_days),
+            Some(_) => {
+                row.omit(Cell::counts_days);
+                row.omit_damaged(Field::Days);
+                row.omit_damaged(Field::OtherDays);
+            }
         }
-        let days = with_days_of_status(days_overdue(row)?, status)?;
+        let days = days_overdue(row, status, ended.map(|it| it.0), self.options.as_of)?;
         let (status, basis) = reported(&ended, &days)?;
         if ended.is_none() {
             check_name(row, status, basis)?;
@@ -252,7 +271,7 @@ impl LoanReader<'_> {
         };
         row.check_end(meaning, basis)?;
         let Options { as_of, .. } = *self.options;
-        let claim = Claim { status, basis, days: &days, granted_at: &ending.granted_at, as_of };
+        let claim = Claim { status, basis, days: &days, granted_at: &granted_at, as_of };
         let warning =
             claim.check(row).inspect_err(|_| self.fillers.has_refused_row |= has_status)?;
         let warning = warning.or(claim.check_signs(row)?);
@@ -300,49 +319,6 @@ fn number(row: &Fields<'_>) -> Result<String, Cause> {
         None => Ok(row
             .value(Field::Contract)?
             .ok_or_else(|| cause!(NoNumber, "expected the number of the loan (loan, 借据号)"))?),
-    }
-}
-
-/// The largest of the row's counts of days overdue.
-fn days_overdue<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, Cause> {
-    let count = |cell: Cell<'a>, name: &dyn std::fmt::Display| {
-        match cell
-        .days()
-        .filter(|_| !row.may_be_grouped(&cell))
-    {
-        Some(days) => Ok((days, cell)),
-        None if row.is_confirmed && cell.is_negative() => Err(cause!(
-            BadDays,
-            "{name}: expected a whole number of days, got {}: if that means not due yet, add the qualifier signed in the map",
-            quoted(cell.text)
-        ).in_field(name.to_string())),
-        None => Err(cause!(BadDays, "{name}: expected a whole number of days, got {}", quoted(cell.text)).in_field(name.to_string())),
-    }
-    };
-    let mut largest = row.get(Field::Days)?.map(|it| count(it, &Field::Days.name())).transpose()?;
-    for cell in row.all(Field::OtherDays) {
-        let (days, cell) = count(*cell, cell.title())?;
-        // No overdue interest does not mean no overdue principal.
-        let is_complete = !row.has(Field::Days) && !cell.is(Qualifier::Interest);
-        if largest.as_ref().map_or(days > 0 || is_complete, |it| days > it.0) {
-            largest = Some((days, cell));
-        }
-    }
-    Ok(largest)
-}
-
-/// The counted days, or else those that the status stands for.
-fn with_days_of_status<'a>(
-    counted: Stated<'a, u16>,
-    status: Stated<'a, Status>,
-) -> Result<Stated<'a, u16>, Cause> {
-    match (counted, status.and_then(|(_, cell)| Some((cell.reading.days()?, cell)))) {
-        (Some((days, count)), Some((least, status)))
-            if Span::from_days(least.saturating_sub(days)) > MONTH || (days == 0 && least > 0) =>
-        {
-            Err(contradiction(&count, &status, "they disagree on the days overdue"))
-        }
-        (counted, least) => Ok(counted.or(least)),
     }
 }
 

@@ -55,6 +55,10 @@ impl StandingFlags {
         Ok(Self(flags))
     }
 
+    pub(super) fn loans(&self) -> impl Iterator<Item = &str> {
+        self.0.keys().map(String::as_str)
+    }
+
     pub(super) fn has(&self, loan: &str) -> bool {
         self.0.contains_key(loan)
     }

@@ -43,7 +43,9 @@ impl Setting {
         match self {
             Self::DateFormat => &["DMY", "MDY", "YMD"],
             Self::DecimalMark => &[".", ","],
-            Self::AmountUnit => &["1", "1000", "10000", "100000", "1000000", "10000000", "unknown"],
+            Self::AmountUnit => {
+                &["1", "1000", "10000", "100000", "1000000", "10000000", "0.01", "unknown"]
+            }
             Self::DaysApplyTo => &["running", "all"],
             Self::CaptionDate => &["none"],
         }
@@ -59,7 +61,7 @@ impl Setting {
             Self::AmountUnit | Self::CaptionDate if value.parse().is_ok_and(|it: u32| it > 0) => {
                 return Ok(());
             }
-            Self::AmountUnit => "a whole number above 0, or \"unknown\"".to_owned(),
+            Self::AmountUnit => "a whole number above 0, 0.01 for cents, or \"unknown\"".to_owned(),
             Self::CaptionDate => "a whole number above 0, or \"none\"".to_owned(),
             _ => format!("one of {:?}", self.choices()),
         };

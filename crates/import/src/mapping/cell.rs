@@ -133,6 +133,11 @@ impl<'a> Cell<'a> {
 
     /// A sum in hundredths of the currency, such as `¥8,200.00` or `3.5万`. A credit counts as zero.
     pub(crate) fn amount(&self) -> Option<u64> {
+        let amount = self.multiplied_hundredths()?;
+        Some(if self.unit() == Some(Unit::Cents) { amount.div_ceil(100) } else { amount })
+    }
+
+    fn multiplied_hundredths(&self) -> Option<u64> {
         const MICROS_PER_HUNDREDTH: u64 = 10_000;
         if let Some(hundredths) = self.plain_hundredths() {
             return hundredths.checked_mul(self.multiple());
@@ -259,6 +264,12 @@ impl<'a> Cell<'a> {
     /// A date, unless it is one that stands for "no date".
     pub(crate) fn date(&self) -> Option<Time> {
         self.moment().ok()?
+    }
+
+    /// The calendar days from its date to `until`, in the map's time zone.
+    pub(crate) fn days_until(&self, until: Time) -> Option<i64> {
+        let offset = self.label.notation.offset;
+        Some(offset.day_number(until) - offset.day_number(self.date()?))
     }
 
     pub(super) fn moment(&self) -> Result<Option<Time>, MomentError> {

@@ -1,11 +1,11 @@
 //! A row as typed fields. This is all that the readers and their checks see of a file.
 
 use interlock_record::{Country, Time, find_identifier};
-use interlock_tables::{Cause, Row, cause};
+use interlock_tables::{Cause, Row, cause, clean};
 
 use super::cell::{Cell, Label, Stated, Title};
 use super::column::Column;
-use crate::borrower::identifiers;
+use crate::borrower::{Purpose, check_rounding, identifiers};
 use crate::code::REFUSE;
 use crate::field::{Field, Qualifier};
 use crate::items::Identifier;
@@ -20,6 +20,7 @@ pub(crate) struct Fields<'a> {
     pub(super) damaged: Vec<(Field, &'a Cause)>,
     pub(super) columns: &'a [Column],
     pub(super) row: Row<'a>,
+    pub(super) has_rounded_ids: bool,
     pub is_confirmed: bool,
 }
 
@@ -73,11 +74,55 @@ impl<'a> Fields<'a> {
     }
 
     /// The borrower's identifiers, and a warning for each cell that is left out.
-    pub(crate) fn identifiers(&self) -> Result<(Vec<Identifier>, Vec<Cause>), Cause> {
+    pub(crate) fn identifiers(
+        &self,
+        purpose: Purpose,
+    ) -> Result<(Vec<Identifier>, Vec<Cause>), Cause> {
         let mut row = self.row;
         let coded = self.all(Field::DocumentType).find(|it| it.reading.meaning.is_some());
         row.document_type = coded.and_then(|it| it.reading.document);
-        identifiers(&row)
+        let doubt = if self.has_rounded_ids { check_rounding(&row, purpose)? } else { None };
+        let (identifiers, mut warnings) = identifiers(&row, purpose)?;
+        warnings.extend(doubt);
+        Ok((identifiers, warnings))
+    }
+
+    /// A cell for each column of the overdue amount; `None` where it is empty or damaged. Under a confirmed
+    /// map, the dash of an accounting format is given as 0.
+    pub(crate) fn overdue_amounts(&self) -> impl Iterator<Item = Option<Cell<'a>>> {
+        self.columns.iter().zip(self.row.cells()).filter_map(|(column, raw)| {
+            let label = column.label.as_ref().filter(|it| it.field == Field::OverdueAmount)?;
+            let is_dash = clean(raw).strip_suffix(['-', '–', '—']).is_some_and(|currency| {
+                !currency.contains(|it: char| it == '-' || it.is_numeric())
+            });
+            let text = if self.is_confirmed && is_dash { "0" } else { &column.value.text };
+            Some((!text.is_empty()).then_some(Cell { text, reading: &column.value.reading, label }))
+        })
+    }
+
+    /// An overdue amount of zero, if every such column states one.
+    pub(crate) fn nothing_overdue(&self) -> Option<Cell<'a>> {
+        let is_zero = |cell: Cell<'_>| cell.amount() == Some(0) && !cell.is_negative();
+        let first = self.overdue_amounts().next()??;
+        self.overdue_amounts().all(|it| it.is_some_and(is_zero)).then_some(first)
+    }
+
+    /// The title of the column from whose dates the days overdue may be counted.
+    pub(crate) fn start_of_arrears(&self) -> Option<&'a str> {
+        self.columns.iter().find(|it| it.dates_arrears()).map(|it| it.place.title.as_str())
+    }
+
+    /// The fields that are damaged or, under a confirmed map, cannot be read.
+    pub(crate) fn unreadable(
+        &self,
+        is_checked: impl Fn(Field) -> bool + Copy,
+    ) -> impl Iterator<Item = Field> {
+        let cells = self
+            .cells
+            .iter()
+            .filter(move |it| self.is_confirmed && is_checked(it.field()) && !it.is_readable());
+        let damaged = self.damaged.iter().map(|it| it.0).filter(move |it| is_checked(*it));
+        damaged.chain(cells.map(Cell::field))
     }
 
     /// The checks whose cells cannot be read, and why.

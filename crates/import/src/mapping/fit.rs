@@ -95,7 +95,9 @@ impl Mapping {
     /// Whether statuses have to give the days overdue, because no column does.
     pub(crate) fn takes_days(&self, column: &Column) -> bool {
         (self.kind, column.field()) == (Kind::Loans, Some(Field::Status))
-            && !(self.has(Field::Days) || self.has(Field::OtherDays))
+            && !(self.has(Field::Days)
+                || self.has(Field::OtherDays)
+                || self.has(Field::OverdueSince))
     }
 
     /// Whether some rows need days overdue, and nothing gives them.

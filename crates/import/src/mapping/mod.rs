@@ -11,7 +11,9 @@ mod terms;
 
 use std::collections::BTreeMap;
 
-use interlock_tables::{ColumnUsage, FileColumn, Row, Skip, Table, clean, match_titles};
+use interlock_tables::{
+    ColumnUsage, FileColumn, Row, Skip, Table, clean, is_rounded_id, match_titles,
+};
 
 pub(crate) use self::captions::mask_caption;
 use self::captions::{CaptionPosition, Captions};
@@ -42,6 +44,8 @@ pub(crate) struct Mapping {
     pub cell_terms: CellTerms,
     /// Whether all rows have been read.
     pub is_read: bool,
+    /// Whether a spreadsheet has rounded an identity number, so that others may be rounded too.
+    pub has_rounded_ids: bool,
     /// The name and the columns of each sheet that is read.
     sheets: Vec<(Option<String>, Vec<Column>)>,
     /// The sheet, the line, the text and the kind of each label since the last row of data.
@@ -86,6 +90,7 @@ impl Mapping {
             days_after_repayment: None,
             cell_terms: CellTerms::default(),
             is_read: false,
+            has_rounded_ids: false,
             section: None,
             labels: Vec::new(),
             headings: Vec::new(),
@@ -182,6 +187,9 @@ impl Mapping {
         for (column, raw) in self.sheets[*sheet].1.iter_mut().zip(row.cells()) {
             column.is_filled = column.is_filled || !clean(raw).is_empty();
             column.has_digits |= self.has_lost_key && raw.contains(char::is_numeric);
+            if column.place.usage == ColumnUsage::Read("id_number") {
+                self.has_rounded_ids |= is_rounded_id(&clean(raw), row.country);
+            }
             if let Some(code) = column.value.code {
                 let code = &mut column.seen[code];
                 (code.rows, code.line) = (code.rows + 1, code.line.min(row.line));
@@ -238,9 +246,16 @@ impl Mapping {
             cells,
             damaged: damaged.collect(),
             columns,
-            row: *row,
+            row: self.with_bvn_mark(*row),
+            has_rounded_ids: self.has_rounded_ids,
             is_confirmed: self.map.is_confirmed(),
         }
+    }
+
+    /// Tells the current row whether its identity number is a BVN.
+    pub(crate) fn with_bvn_mark<'a>(&self, mut row: Row<'a>) -> Row<'a> {
+        row.has_bvn = self.current().iter().any(|it| it.has_bvns);
+        row
     }
 
     fn read_names(&mut self, row: &Row<'_>) {

@@ -128,11 +128,22 @@ fn checks_go_by_the_map_alone() {
 }
 
 #[test]
-fn junk_in_any_mapped_column_eases_no_loan() {
+fn junk_in_a_column_that_could_show_arrears_eases_no_loan() {
     const JUNK: [&str; 7] = ["cinco mil", "५०००", "?", "#REF!", "7x7", "99/99/2026", "1.2.3"];
-    let fields = LOAN_CHECKS.iter().chain(&["status", "closed_at", "granted_at", "as_of"]);
-    // These hold any text.
-    for field in fields.filter(|it| !["remark", "instalment", "application"].contains(it)) {
+    let fields = LOAN_CHECKS.iter().chain(&["status", "closed_at", "as_of"]);
+    let not_needed = [
+        "remark",
+        "instalment",
+        "application",
+        "balance",
+        "remaining",
+        "matures_at",
+        "extended",
+        "impersonated",
+        "currency",
+        "report_date",
+    ];
+    for field in fields.filter(|it| !not_needed.contains(it)) {
         assert!(
             ["status", "role"].contains(field) || read(field, "", "A;ID;0;") == "A Current 0",
             "{field}"

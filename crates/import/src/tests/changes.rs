@@ -145,7 +145,7 @@ fn empty_repayment_dates_do_not_replace_the_days_overdue() {
         "loan,id_number,closed_at,Atraso\nA,ID,,1200\n",
         Kind::Loans,
         &Map::default(),
-        &["Atraso=days_overdue"],
+        &["days_overdue:Atraso"],
     );
 }
 
@@ -153,18 +153,6 @@ fn empty_repayment_dates_do_not_replace_the_days_overdue() {
 fn signed_days_that_are_all_negative_cause_a_warning() {
     let map = confirmed("loan,id_number,dpd\nA,ID,-6\nB,ID,9\n", Kind::Loans, &Map::default(), &[]);
     assert_eq!(loans("loan,id_number,dpd\nB,ID,-40\n", &map).expect("a table").warnings.len(), 1);
-}
-
-#[test]
-fn the_terms_of_a_product_raise_no_question() {
-    let rows = (0..20)
-        .map(|it| format!("L-{it},ID,{},12,{it}", if it < 2 { "current,0" } else { "late,9" }));
-    let text = format!(
-        "loan,id_number,status,dpd,Tenor,Max Days\n{}",
-        rows.collect::<Vec<_>>().join("\n")
-    );
-    let draft = Draft::read(&source(&text), Kind::Loans, &Map::default()).expect("a table");
-    assert!(draft.is_complete(), "{:#?}", draft.questions());
 }
 
 #[test]
@@ -214,7 +202,9 @@ fn a_renamed_sheet_eases_no_flag_until_the_map_has_it() {
         sheet.write_row_matrix(0, 0, [["loan", "id_number", "dpd"], ["A", ID, "0"]]).expect("rows");
         Source::bytes("f", workbook.save_to_buffer().expect("a workbook"))
     };
-    let draft = Draft::read(&file("Pune Apr 2026"), Kind::Loans, &Map::default()).expect("a table");
+    let mut draft =
+        Draft::read(&file("Pune Apr 2026"), Kind::Loans, &Map::default()).expect("a table");
+    super::form::fill(&mut draft, &[]);
     let saved = draft.confirm().expect("no questions").save("map", "", &[]).expect("a map").text;
     for (name, is_covered) in [
         ("Pune May 2026", true),

@@ -135,12 +135,7 @@ fn a_doubtful_amount_cures_no_loan_under_a_map_for_plain_amounts() {
 #[test]
 fn a_repeated_title_moves_with_its_neighbour() {
     let text = "loan,Nama,KTP,Penjamin,KTP,dpd\nA,Sari,ID,Budi,932682198501010017,9\n";
-    let map = confirmed(
-        text,
-        Kind::Loans,
-        &Map::default(),
-        &["KTP (column C)=id_number", "KTP (column E)=ignore", "Nama=ignore", "Penjamin=ignore"],
-    );
+    let map = confirmed(text, Kind::Loans, &Map::default(), &["id_number:KTP (column C)"]);
     let swapped = "loan,Penjamin,KTP,Nama,KTP,dpd\nA,Budi,932682198501010017,Sari,ID,9\n";
     let first = loan_list(source(swapped), &map).expect("a table").states().next();
     assert_eq!(first.expect("a loan").borrower[0].1, ID);

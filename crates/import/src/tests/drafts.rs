@@ -20,9 +20,13 @@ pub(super) fn reports(file: Source, map: &Map) -> String {
 }
 
 /// Gives exactly these answers, such as `Title=field` or `code=OVERDUE 61`, and confirms the map.
+/// On the form, `field:Title` chooses a column, and other open fields get none.
 pub(super) fn confirmed(text: &str, kind: Kind, map: &Map, answers: &[&str]) -> Map {
     let file = source(text);
     let mut draft = Draft::read(&file, kind, map).expect(text);
+    let (fields, answers): (Vec<&str>, Vec<&str>) = answers.iter().partition(|it| it.contains(':'));
+    super::form::fill(&mut draft, &fields);
+    draft.refresh(&file).expect(text);
     for wanted in answers {
         assert!(draft.confirm().is_none(), "{wanted} is not asked for: {text}");
         let (key, value) = wanted.split_once('=').expect("an answer");
@@ -73,12 +77,12 @@ const CASES: &[(&str, &[&str], &str)] = &[
     ),
     (
         "loan,id_number,status,Sisa\nA,ID,repaid,700\n",
-        &["Sisa=balance", "amount_unit=1"],
+        &["balance:Sisa", "amount_unit=1"],
         "refused 2",
     ),
     (
         "loan,id_number,dpd,Hapus Buku\nA,ID,0,Ya\n",
-        &["Hapus Buku=written_off", "Ya=YES"],
+        &["written_off:Hapus Buku", "Ya=YES"],
         "A WrittenOff 0",
     ),
     (
@@ -88,7 +92,7 @@ const CASES: &[(&str, &[&str], &str)] = &[
     ),
     (
         "loan,Nama,phone,dpd,Penjamin,Id No\nA,Sari,13912345678,9,Budi,ID\n",
-        &["Id No=ignore", "Nama=ignore", "Penjamin=ignore"],
+        &["Id No=ignore"],
         "A Overdue 9",
     ),
     (
@@ -112,7 +116,7 @@ const CASES: &[(&str, &[&str], &str)] = &[
         &["amount_unit=1"],
         "A Overdue 9 25000000",
     ),
-    ("Folio,Loan No,id_number,dpd\nF-7001,1,ID,9\n", &["Folio=loan"], "F-7001 Overdue 9"),
+    ("Folio,Loan No,id_number,dpd\nF-7001,1,ID,9\n", &["loan:Folio"], "F-7001 Overdue 9"),
     ("loan,id_number,dpd,Payoff Date\nA,ID,0,07/05/2026\n", &["date_format=DMY"], "A Settled 0"),
     ("loan,id_number,dpd,Payoff Date\nA,ID,0,07/05/2026\n", &["date_format=MDY"], "A Current 0"),
     ("loan,id_number,dpd,Payoff Date\nA,ID,0,17.05.2026 09:30\n", &[], "A Settled 0"),
@@ -132,21 +136,20 @@ const CASES: &[(&str, &[&str], &str)] = &[
         &["Overdue Handler=ignore"],
         "A Overdue 9",
     ),
-    ("loan,id_number,dpd,Progress\nA,ID,9,Budi已结清\n", &["Progress=remark"], "refused 2"),
     (
         "loan,id_number,dpd,Kol\nA,ID,0,1\nB,ID,0,1\nC,ID,0,2\nD,ID,0,2\nE,ID,0,5\n",
-        &["Kol=ignore"],
-        "A Current 0",
+        &["arrears:Kol", "1=NORMAL", "2=NORMAL", "5=LOSS"],
+        "A Current 0, B Current 0, C Current 0, D Current 0, refused 6",
     ),
     (
         "loan,id_number,dpd,Castigo,IFRS9 Stage\nA,ID,9,,1\n",
-        &["Castigo=written_off", "IFRS9 Stage=classification", "1=NORMAL"],
+        &["written_off:Castigo", "IFRS9 Stage=classification", "1=NORMAL"],
         "A Overdue 9",
     ),
     ("loan,id_number,dpd,status\nA,ID,0,?\n", &["?=REFUSE"], "refused 2"),
     (
         "loan,id_number,dpd,Tipo,Pago\nA,ID,9,Aval,\nB,ID,9,Aval,\nC,ID,0,Titular,17/05/2026\n",
-        &["Tipo=role", "Aval=OTHER_PERSON", "Titular=BORROWER", "Pago=closed_at"],
+        &["role:Tipo", "Aval=OTHER_PERSON", "Titular=BORROWER", "closed_at:Pago"],
         "C Settled 0",
     ),
     (
@@ -161,17 +164,17 @@ const CASES: &[(&str, &[&str], &str)] = &[
     ("loan,id_number,status\nA,ID,odd\nB,ID,sold\n", &["odd=REFUSE"], "B Sold 0, refused 2"),
     (
         "Folio;Clave;Atraso 2026\nF-1;ID;9\n",
-        &["Folio=loan", "Clave=id_number", "Atraso 2026=days_overdue"],
+        &["loan:Folio", "id_number:Clave", "days_overdue:Atraso 2026"],
         "F-1 Overdue 9",
     ),
     (
-        "loan,id_number,dpd,Estado\nA,ID,9,Mora\nB,ID,9,Mora\n",
-        &["Estado=status", "Mora=OVERDUE"],
+        "loan,id_number,dpd,Estado\nA,ID,9,Mora\nB,ID,0,Castigado\n",
+        &["status:Estado", "Mora=OVERDUE", "Castigado=WRITTEN_OFF"],
         "A Overdue 9",
     ),
     ("loan,id_number,dpd,Loan Status\nA,ID,0,\n", &["(blank)=WRITTEN_OFF"], "A WrittenOff 0"),
     ("loan,id_number,status\nA,ID,10010002\n", &["10010002=SETTLED"], "A Settled 0"),
-    ("loan,id_number,dpd,Castigo\nA,ID,0,50000\n", &["Castigo=written_off"], "A WrittenOff 0"),
+    ("loan,id_number,dpd,Castigo\nA,ID,0,50000\n", &["written_off:Castigo"], "A WrittenOff 0"),
     ("loan,id_number,dpd,Sold To\nA,ID,9,Tidak\n", &["Tidak=NO"], "A Overdue 9"),
     ("loan,id_number,dpd\nA,ID,-6\nB,ID,9\n", &[], "A Current 0, B Overdue 9"),
     ("loan,id_number,dpd\nA,ID,9 hari\n", &["hari=SAME_UNIT"], "A Overdue 9"),
@@ -333,10 +336,9 @@ fn books_and_customer_lists_have_maps_too() {
 }
 
 #[test]
-fn unread_amounts_and_empty_dates_are_asked_about() {
+fn units_and_empty_dates_are_asked_about() {
     for (title, cell, answers) in [
-        ("Bakaya", "42000", &["Bakaya=balance", "amount_unit=1"][..]),
-        ("Bakaya", "42000", &["Bakaya=ignore"]),
+        ("Bakaya", "42000", &["balance:Bakaya", "amount_unit=1"][..]),
         ("Payoff Date", "", &["date_format=DMY"]),
     ] {
         confirmed(
@@ -358,6 +360,7 @@ fn outside_china_a_servers_utc_is_not_saved() {
     assert!(draft.confirm().is_none() && text.contains("# time_zone = "), "{text}");
     let forced = parsed(&text.replace("confirmed = false", "confirmed = true"));
     assert!(loan_list(file, &forced).expect("a table").input.warnings[0].contains("time_zone"));
+    super::form::fill(&mut draft, &[]);
     draft.map.time_zone = Some(map.offset());
     assert!(draft.confirm().is_some());
 }

@@ -7,7 +7,9 @@ mod cells;
 mod changes;
 mod contract;
 mod drafts;
+mod form;
 mod maps;
+mod repayments;
 mod unread;
 
 use interlock_record::{ActivityKind, IdType, Measure, Time};

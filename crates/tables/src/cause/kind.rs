@@ -117,6 +117,8 @@ kinds! {
     LikeArrears => msg!(ui_cause_like_arrears),
     ListDate => msg!(ui_cause_list_date),
     LoanAge => msg!(ui_cause_loan_age),
+    LostZeros => msg!(ui_cause_lost_zeros),
+    ManyLoans => msg!(ui_cause_many_loans),
     MisplacedNumber => msg!(ui_cause_misplaced_number),
     MissingColumn => msg!(ui_cause_no_header),
     MovesLoan => msg!(ui_cause_moves_loan),
@@ -134,6 +136,7 @@ kinds! {
     NotALoan => msg!(ui_cause_not_a_loan),
     NotAPerson => msg!(ui_cause_not_a_person),
     NotChecked => msg!(ui_cause_not_checked),
+    NotNeeded => msg!(ui_cause_not_needed),
     NotZero => msg!(ui_cause_not_zero),
     OldNode => msg!(ui_cause_old_node),
     OmittedAmount => msg!(ui_cause_omitted_amount),
@@ -152,6 +155,7 @@ kinds! {
     Repeated => msg!(ui_cause_repeated),
     SimilarSheet => msg!(ui_cause_similar_sheet),
     Simulated => msg!(ui_cause_simulated),
+    SmallArrears => msg!(ui_cause_small_arrears),
     StaysEnded => msg!(ui_cause_stays_ended),
     TooManyHeadings => msg!(ui_cause_too_many_headings),
     TooManyIdentifiers => msg!(ui_cause_too_many_identifiers),
@@ -175,7 +179,7 @@ impl CauseKind {
         matches!(self, Self::ChineseLength | Self::ChineseCharacter | Self::ChineseImpossible)
     }
 
-    pub(super) const fn of_identifier(error: &IdentifierError) -> Self {
+    pub(crate) const fn of_identifier(error: &IdentifierError) -> Self {
         use {IdentifierError as E, NumberFault as F};
         match error {
             E::Length { id_type: IdType::IdNumber, .. } => Self::ChineseLength,

@@ -10,7 +10,7 @@ use interlock_tables::moment;
 use serde::Deserialize;
 
 use super::plan::Request;
-use super::{causes, entries};
+use super::{causes, entries, form};
 use crate::effect::EffectSummary;
 use crate::problem::describe;
 
@@ -70,7 +70,8 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
     let is_ticked = |index: usize| fields.has(&format!("sheet{index}"));
     let is_changed = sheets().any(|(index, (_, is_read))| is_ticked(index) != *is_read);
     let (mut edit, mut answers) = (Edit::Entries, entries::answers(fields, draft, kind));
-    let mut qualifiers = entries::qualifiers(fields, draft);
+    let has_form = draft.form.is_some();
+    let mut qualifiers = if has_form { Vec::new() } else { entries::qualifiers(fields, draft) };
     if draft.sheets.len() > 1 && (is_changed || fields.has("reread")) {
         let ticked = sheets().filter(|(index, _)| is_ticked(*index));
         let names: Vec<_> = ticked.map(|(_, (name, _))| name.clone()).collect();
@@ -95,6 +96,10 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
     }
     for answer in &answers {
         draft.answer(answer);
+    }
+    if has_form && edit != Edit::Sheets {
+        form::submit(draft, fields);
+        return Ok(Edit::Entries);
     }
     Ok(edit)
 }

@@ -3,13 +3,14 @@
 use askama::Template;
 use interlock_client::Measure;
 use interlock_i18n::{Message, msg};
-use interlock_import::{Draft, Example, Kind, RowOutcome};
+use interlock_import::{Draft, Example, Form, Kind, RowOutcome};
 use interlock_tables::mask_identifiers;
 
 use super::answers::{Fields, Trouble};
 use super::causes;
 use super::entries::{self, IGNORE, MapEntry, MapSection};
 use super::field;
+use super::form::FieldsForm;
 use super::job::{MapStatus, Stage, State, Upload};
 use crate::filters;
 use crate::staff::Staff;
@@ -31,15 +32,16 @@ struct CheckPage<'a> {
     /// What has to be corrected in the map.
     requests: Vec<Message>,
     sheets: Vec<(String, bool)>,
+    form: Option<FieldsForm>,
     /// The entries to check.
     groups: Vec<MapSection>,
     /// The entries that need no check, which are folded away.
     settled: Vec<MapSection>,
     /// Some rows as sentences, once the map can be confirmed.
     examples: Option<Vec<Message>>,
+    cautions: Vec<Message>,
     measures: Vec<(&'static str, Message)>,
     has_measure_column: bool,
-    has_many_unknown: bool,
     /// How many removals the person is asked to confirm.
     removals: Option<String>,
     today: String,
@@ -60,8 +62,13 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         (true, _) => "DRAFT",
     };
     let (mut groups, mut settled) = (entries::groups(draft, upload.kind), Vec::new());
-    if !matches!(situation, "DRAFT" | "EDITED") {
-        settled.extend(groups.iter_mut().map(MapSection::split_off_settled));
+    if draft.form.is_some() {
+        groups.clear();
+    } else if !matches!(situation, "DRAFT" | "EDITED") {
+        settled.extend(groups.iter_mut().map(|it| it.split_off_settled(|_| true)));
+    } else if draft.has_fields() {
+        // The first two tables have the columns.
+        settled.extend(groups.iter_mut().take(2).map(|it| it.split_off_settled(Form::shows)));
     }
     for list in [&mut groups, &mut settled] {
         list.retain(|group| !group.entries.is_empty());
@@ -71,6 +78,8 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         _ => answers.has("removals").then(|| answers.get("removals").to_owned()),
     };
     let measure = |it: &Measure| (it.name(), msg!(ui_measure, measure = it));
+    let titles: Vec<_> = draft.telling_columns().map(|it| shown(&it.title)).collect();
+    let caution = |caution: &str| msg!(ui_import_caution, caution, columns = titles.join(", "));
     let today = staff.locale.zoned(staff.source.as_of).map(|it| it.date().to_string());
     staff.locale.render(&CheckPage {
         path: upload.path(),
@@ -87,7 +96,8 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         examples,
         measures: Measure::ALL.iter().map(measure).collect(),
         has_measure_column: draft.reads("applied_measure"),
-        has_many_unknown: !draft.unknown_columns().is_empty(),
+        form: draft.form.as_ref().map(|it| FieldsForm::new(draft, it)),
+        cautions: draft.cautions().into_iter().map(caution).collect(),
         removals,
         today: today.unwrap_or_default(),
     })
@@ -107,6 +117,11 @@ pub(super) fn shortened(text: &str) -> String {
 
 fn requests(draft: &Draft, groups: &[MapSection]) -> Vec<Message> {
     let mut requests = Vec::new();
+    if let Some(form) = &draft.form {
+        let is_open = form.fields().iter().any(|it| it.is_open);
+        requests.extend(is_open.then(|| msg!(ui_import_problem, problem = "UNDECIDED")));
+        return requests;
+    }
     requests.extend(draft.problem.iter().map(|it| causes::message(&it.error.cause)));
     for (title, name) in &draft.gone {
         let field = (*name != IGNORE).then(|| field(name));
@@ -129,7 +144,10 @@ fn sentence(example: &Example) -> Message {
     let first = match (example.fate, &example.key, example.state) {
         (RowOutcome::Applied | RowOutcome::Unchanged, Some(key), Some(state)) => {
             let days = msg!(days, count = example.days_overdue);
-            let mut row = msg!(ui_import_example, state, key = shortened(key), days);
+            let mut row = msg!(ui_import_example, state, key = shortened(key), days = days.clone());
+            if state == "CURRENT" || (example.days_overdue > 0 && state != "OVERDUE") {
+                row = msg!(ui_import_example_days, row, days);
+            }
             if let Some(amount) = example.overdue_amount.as_ref().filter(|_| state == "OVERDUE") {
                 row = msg!(ui_import_example_amount, row, amount);
             }

@@ -98,12 +98,10 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<MapSection> {
 /// The choices that settle an open entry, or differ from what was shown.
 pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer> {
     let (mut answers, names) = (Vec::new(), kind.column_names());
-    let ignored = if fields.has("ignore_rest") { draft.unknown_columns() } else { Vec::new() };
     for (index, column) in draft.columns.iter().enumerate() {
         let (title, before) = (|| column.title.clone(), column.read_as.unwrap_or(IGNORE));
         let choice = fields.get(&format!("column{index}"));
         let chosen = names.iter().copied().chain([IGNORE]).find(|name| *name == choice);
-        let chosen = chosen.or(ignored.contains(&index).then_some(IGNORE));
         if let Some(name) = chosen.filter(|name| column.doubt.is_some() || *name != before) {
             answers.push(Answer::Columns(vec![(title(), name)]));
             if name != before {
@@ -157,9 +155,12 @@ pub(super) fn qualifiers(fields: &Fields, draft: &Draft) -> Vec<(usize, Vec<&'st
 }
 
 impl MapSection {
-    /// Moves the entries that are neither new nor open to a table of their own.
-    pub(super) fn split_off_settled(&mut self) -> Self {
-        let entries = self.entries.extract_if(.., |it| !it.is_new && !it.is_open()).collect();
+    /// Moves the entries with these choices, unless they are new or open, to a table of their own.
+    pub(super) fn split_off_settled(&mut self, is_folded: fn(&str) -> bool) -> Self {
+        let entries = self
+            .entries
+            .extract_if(.., |it| !it.is_new && !it.is_open() && is_folded(&it.chosen))
+            .collect();
         Self { title: self.title.clone(), hint: None, headings: self.headings.clone(), entries }
     }
 }
@@ -303,6 +304,7 @@ fn unit(value: &str) -> Message {
     match value.parse::<u64>() {
         Ok(1) => msg!(ui_import_setting_value, value = "AS_WRITTEN"),
         Ok(factor) => msg!(ui_import_unit, factor = words::number(factor)),
+        Err(_) if value == "0.01" => msg!(ui_import_setting_value, value = "CENTS"),
         Err(_) => msg!(ui_import_setting_value, value = value.to_ascii_uppercase()),
     }
 }

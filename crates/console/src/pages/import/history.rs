@@ -1,7 +1,7 @@
 //! The imports of all colleagues, and their undo.
 
 use askama::Template;
-use axum::extract::{Path, Query};
+use axum::extract::{Path, Query, State};
 use axum::response::{IntoResponse as _, Redirect};
 use axum::routing::get;
 use axum::{Form, Router};
@@ -13,12 +13,13 @@ use interlock_i18n::{Message, msg};
 use serde::Deserialize;
 
 use super::upload::KINDS;
-use super::{hidden_effect, kind_code};
+use super::{Shared, hidden_effect, kind_code, map_file};
 use crate::effect::EffectSummary;
 use crate::filters;
 use crate::layout::{Section, Tone};
 use crate::pages::action::{change, reason};
 use crate::problem::{Page, Problem};
+use crate::session::lock;
 use crate::staff::Staff;
 
 const PAGE_SIZE: u32 = 50;
@@ -45,6 +46,9 @@ struct ImportPage {
     is_undo_pending: bool,
     /// The page of that request, if the person may open it.
     request: Option<String>,
+    /// How to go on after the approval.
+    next_step: Option<Message>,
+    has_map: bool,
 }
 
 /// An import, and what its undo would change.
@@ -59,8 +63,11 @@ pub(crate) struct ImportDetails {
     as_of: Option<String>,
 }
 
-pub(super) fn routes() -> Router {
-    Router::new().route("/imports", get(list)).route("/imports/{id}", get(show).post(undo))
+pub(super) fn routes() -> Router<Shared> {
+    Router::new()
+        .route("/imports", get(list))
+        .route("/imports/{id}", get(show).post(undo))
+        .route("/imports/{id}/map", get(map))
 }
 
 async fn list(staff: Staff, Query(Fields { page, .. }): Query<Fields>) -> Page {
@@ -70,15 +77,37 @@ async fn list(staff: Staff, Query(Fields { page, .. }): Query<Fields>) -> Page {
     Ok(staff.page(Section::Import, &msg!(ui_imports_title), &page))
 }
 
-async fn show(staff: Staff, Path(id): Path<u64>) -> Page {
+async fn find(staff: &Staff, id: u64) -> Result<v1::Import, Problem> {
     let found =
         staff.client.call(&v1::ListImportsRequest { id, ..Default::default() }).await?.imports;
-    let import = found.into_iter().find(|it| it.id == id).ok_or(Problem::NotFound)?;
-    let (pending_undo, import) = (import.pending_undo, ImportView::from(import));
-    let may_undo = KINDS
+    found.into_iter().find(|it| it.id == id).ok_or(Problem::NotFound)
+}
+
+fn may_import(staff: &Staff, import: &ImportView) -> bool {
+    KINDS
         .iter()
-        .any(|(kind, role)| kind_code(*kind) == import.file.kind.name() && staff.may(&[*role]));
+        .any(|(kind, role)| kind_code(*kind) == import.file.kind.name() && staff.may(&[*role]))
+}
+
+async fn map(staff: Staff, State(shared): State<Shared>, Path(id): Path<u64>) -> Page {
+    let import = ImportView::from(find(&staff, id).await?);
+    match lock(&shared.maps).get(&id) {
+        Some(map) if may_import(&staff, &import) => map_file(map, import.file.kind.name()),
+        _ => Err(Problem::NotFound),
+    }
+}
+
+async fn show(staff: Staff, State(shared): State<Shared>, Path(id): Path<u64>) -> Page {
+    let import = find(&staff, id).await?;
+    let (pending_undo, import) = (import.pending_undo, ImportView::from(import));
+    let may_undo = may_import(&staff, &import);
+    let is_waiting = import.state == ImportState::Pending
+        || (import.state == ImportState::Open && import.answered.is_some());
+    let has_map = may_undo && lock(&shared.maps).contains_key(&id);
     let page = ImportPage {
+        next_step: is_waiting
+            .then(|| msg!(ui_import_upload_again, file = import.file.name.clone())),
+        has_map,
         needs_approval: staff.strict_four_eyes && import.file.kind == ImportKind::Loans,
         details: ImportDetails::read(&staff, import, may_undo).await?,
         is_undo_pending: pending_undo != 0,

@@ -214,10 +214,13 @@ impl Upload {
     }
 
     fn read_draft(&self) -> Result<Arc<Draft>, Error> {
-        let State { map, draft, .. } = self.state();
+        let State { map, draft, answers, .. } = self.state();
         let draft = Arc::new(match draft.map(Arc::unwrap_or_clone) {
             Some(mut draft) => {
                 draft.refresh(&self.source)?;
+                if answers.has("open_form") {
+                    draft.open_form();
+                }
                 draft
             }
             None => Draft::read(&self.source, self.kind, &map)?,
@@ -229,6 +232,11 @@ impl Upload {
     async fn apply(&self, plan: &mut Plan, caller: &Caller, why: &str) -> Stage {
         let result =
             plan.apply(&caller.client.with_reason(why), caller.now(), &|it| self.report(it)).await;
+        if let Err(Error::ApprovalPending { import, .. } | Error::EffectExceeded { import, .. }) =
+            &result
+        {
+            self.shared.keep_map(*import, self.state().map);
+        }
         // Once batches have been sent, continuing needs a new plan.
         if plan.input().import_id().is_none()
             && let Err(error @ (Error::ApprovalPending { .. } | Error::EffectExceeded { .. })) =

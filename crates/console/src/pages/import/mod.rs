@@ -7,13 +7,15 @@ mod answers;
 mod causes;
 mod check;
 mod entries;
+mod form;
 pub(super) mod history;
 mod job;
 mod plan;
 mod summary;
 mod upload;
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use askama::Template;
@@ -24,7 +26,7 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use axum::routing::{get, post};
 use axum::{Form, Router};
 use interlock_i18n::{Message, msg};
-use interlock_import::{Error, Kind, Progress};
+use interlock_import::{Error, Kind, Map, Progress};
 use serde::Deserialize;
 use tokio::sync::Semaphore;
 
@@ -35,12 +37,15 @@ use super::download::{CSV, Download, MIB, Memory};
 use crate::filters;
 use crate::layout::{Section, Tone};
 use crate::problem::{Page, Problem};
+use crate::session::lock;
 use crate::staff::Staff;
 
 /// The memory for all sessions' files, plans and refused rows.
 const MAX_MEMORY_BYTES: usize = 512 * MIB;
 /// How many files are parsed at once. Each needs further memory meanwhile, within `upload::LIMITS`.
 const MAX_PARSING: usize = 2;
+/// How many maps are kept for imports that need approval.
+const MAX_KEPT_MAPS: usize = 32;
 /// How long a request waits for its work, so that a small file needs no progress page.
 const PATIENCE: Duration = Duration::from_secs(1);
 
@@ -49,6 +54,8 @@ const PATIENCE: Duration = Duration::from_secs(1);
 struct Shared {
     memory: Memory,
     parsers: Arc<Semaphore>,
+    /// By the import's id. An approval may come after the session that had the map has ended.
+    maps: Arc<Mutex<BTreeMap<u64, Arc<Map>>>>,
 }
 
 /// The frame of an upload's pages.
@@ -94,6 +101,7 @@ pub(super) fn routes() -> Router {
     let shared = Shared {
         memory: Memory::new(MAX_MEMORY_BYTES),
         parsers: Arc::new(Semaphore::new(MAX_PARSING)),
+        maps: Arc::default(),
     };
     let receive = post(upload::receive).layer(DefaultBodyLimit::max(upload::MAX_REQUEST_BYTES));
     Router::new()
@@ -106,8 +114,8 @@ pub(super) fn routes() -> Router {
         .route("/import/{id}/refused", get(refused))
         .route("/import/{id}/map", get(map))
         .route("/import/{id}/discard", post(discard))
-        .with_state(shared)
         .merge(history::routes())
+        .with_state(shared)
 }
 
 /// Why the preview of an import of this kind has no measures.
@@ -212,14 +220,17 @@ async fn refused(staff: Staff, State(shared): State<Shared>, Path(id): Path<Stri
 /// The map that was last confirmed, as a file for the next upload.
 async fn map(staff: Staff, Path(id): Path<String>) -> Page {
     let upload = find(&staff, &id)?;
-    let saved = upload.state().map.save("map", "", &[]).map_err(|_| {
+    map_file(&upload.state().map, kind_code(upload.kind))
+}
+
+fn map_file(map: &Map, kind: &str) -> Page {
+    let saved = map.save("map", "", &[]).map_err(|_| {
         Problem::Other(
             StatusCode::INTERNAL_SERVER_ERROR,
             msg!(ui_import_problem, problem = "FAILED"),
         )
     })?;
-    let name =
-        format!("attachment; filename=\"{}-map.toml\"", kind_code(upload.kind).to_lowercase());
+    let name = format!("attachment; filename=\"{}-map.toml\"", kind.to_lowercase());
     let headers = [(CONTENT_TYPE, "application/toml"), (CONTENT_DISPOSITION, &name)];
     Ok((headers, saved.text).into_response())
 }
@@ -250,6 +261,18 @@ const fn kind_code(kind: Kind) -> &'static str {
 /// The name of one of an import's columns.
 fn field(name: &str) -> Message {
     msg!(ui_import_field, field = name.to_ascii_uppercase())
+}
+
+impl Shared {
+    fn keep_map(&self, import: u64, map: Arc<Map>) {
+        let mut maps = lock(&self.maps);
+        if map.is_confirmed() {
+            maps.insert(import, map);
+        }
+        if maps.len() > MAX_KEPT_MAPS {
+            maps.pop_first();
+        }
+    }
 }
 
 impl Bar {

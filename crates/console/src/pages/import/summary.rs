@@ -62,6 +62,8 @@ struct SummaryPage<'a> {
     path: String,
     version: u64,
     why: &'a str,
+    file: &'a str,
+    has_map: bool,
     summary: &'a Summary,
     effect: Message,
     /// What has to wait for the quota, and until when.
@@ -89,6 +91,8 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
         path: upload.path(),
         version: state.version,
         why: &state.why,
+        file: &upload.name,
+        has_map: state.map.is_confirmed(),
         effect: summary.effect(&super::hidden_effect(staff, super::kind_code(upload.kind))),
         summary,
         waiting: waiting.collect(),

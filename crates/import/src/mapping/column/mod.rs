@@ -8,7 +8,7 @@ use interlock_tables::{Cause, ColumnUsage, FileColumn, column_id_type, folded, i
 
 use super::cell::{Label, Title};
 use crate::code::{BLANK, CellReading, CodeMeaning, Codes};
-use crate::field::{Field, Qualifier};
+use crate::field::{Field, Qualifier, Qualifiers};
 use crate::notation::Unit;
 use crate::status::is_harmless;
 use crate::vocabulary::hints::{self, Hints};
@@ -40,6 +40,8 @@ pub(crate) struct Column {
     /// The entries among those whose meanings its field does not have.
     pub(super) misfits: Codes,
     pub(super) is_identifier: bool,
+    /// Whether the map marks its identity numbers as Nigerian BVNs.
+    pub(crate) has_bvns: bool,
     /// Whether an unknown role is taken for a type of borrower.
     pub(super) accepts_any_role: bool,
     /// The codes that its cells have had.
@@ -98,7 +100,7 @@ impl Column {
         let title = if is_confirmed { "" } else { titles[index] };
         let unit = context.unit.or_else(|| hints::unit(title));
         let entry = place.named_by.as_ref().and_then(|it| map.columns.get(it));
-        let stated =
+        let stated: Option<Qualifiers> =
             entry.filter(|it| is_confirmed || it.contains(',')).and_then(|it| it.parse().ok());
         let label = |field| Label {
             field,
@@ -138,6 +140,7 @@ impl Column {
         Self {
             label: field.map(label),
             is_identifier: matches!(place.usage, ColumnUsage::Read(name) if column_id_type(name).is_some()),
+            has_bvns: stated.is_some_and(|it| it.has(Qualifier::Bvn)),
             accepts_any_role: place.named_by.is_none(),
             misfits,
             place,
@@ -170,6 +173,12 @@ impl Column {
     pub(crate) fn is_unread(&self) -> bool {
         matches!(self.place.usage, ColumnUsage::Unread | ColumnUsage::Unlisted)
             && (self.is_filled || !self.place.title.is_empty())
+    }
+
+    /// Whether the days overdue may be counted from its dates. A guessed column is only a check.
+    pub(crate) fn dates_arrears(&self) -> bool {
+        self.field() == Some(Field::OverdueSince)
+            && (self.place.named_by.is_some() || self.place.title == Field::OverdueSince.name())
     }
 
     pub(crate) fn is_sum(&self) -> bool {

@@ -109,7 +109,7 @@ impl Destination<'_> {
         let line = prompt(&printable(&format!("Save the map as [{}]: ", default.display()))).await;
         match line.as_deref().map(str::trim) {
             None => Err(Failure::new(Exit::Interrupted, "nothing was done")),
-            Some("") => Ok(default.to_owned()),
+            Some("" | "y" | "Y" | "yes") => Ok(default.to_owned()),
             Some(name) => Ok(name.into()),
         }
     }

@@ -25,7 +25,7 @@ pub(in crate::commands) use self::reading::local_offset;
 pub(in crate::commands) use self::view::remarks;
 use self::view::{Outcome, PlanView};
 use crate::client::ReasonArgs;
-use crate::consent::Consent;
+use crate::consent::{self, Consent};
 use crate::exit::{Exit, Failure, say};
 use crate::file::{is_gzipped, read_bytes};
 use crate::output::{Output, counted};
@@ -113,7 +113,8 @@ impl ImportArgs {
             return Ok(());
         }
         let notes = remarks(plan.input).join("\n");
-        self.consent.ask(format!("{}\n{notes}", PlanView(plan)).trim_end()).await
+        let preview = format!("{}\n{notes}", PlanView(plan));
+        consent::confirm(&format!("{}\nContinue?", preview.trim_end())).await
     }
 
     /// Prints a plan or a result, writes the refused rows, and returns the exit code that they call for.

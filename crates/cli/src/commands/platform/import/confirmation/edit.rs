@@ -11,7 +11,7 @@ use interlock_import::{
 use interlock_tables::mask_identifiers;
 
 use super::super::failure;
-use super::view::{Entry, setting_name, setting_value};
+use super::view::{Entry, explanation, setting_name, setting_value};
 use super::{numbered, read_line};
 use crate::exit::Failure;
 use crate::output::printable;
@@ -25,22 +25,31 @@ pub(super) async fn answer_questions(
     kind: Kind,
     source: &Source,
 ) -> anyhow::Result<()> {
-    let (mut asked, mut is_stale) = (Vec::new(), false);
-    while let Some(question) = draft.questions().into_iter().find(|it| !asked.contains(&it.text)) {
-        let answer = ask_question(&question, draft, kind).await?;
-        asked.push(question.text);
-        let Some(answer) = answer else { continue };
-        draft.answer(&answer);
-        // A column may have many codes, and the file is read only once for all of them.
-        is_stale = matches!(answer, Answer::Code { .. });
-        if !is_stale {
-            draft.refresh(source).map_err(failure)?;
+    let mut asked = Vec::new();
+    while draft.form.is_none() {
+        let mut questions = draft.questions();
+        questions.retain(|it| !it.choices.is_empty() && !asked.contains(&it.text));
+        let changes_others =
+            |it: &Question| matches!(it.choices[0].1, Answer::Columns(_) | Answer::Term { .. });
+        // Answers about columns and captions change the other questions. So they come first,
+        // and the file is read once for each group.
+        if questions.iter().any(|it| column_of(it, draft).is_some()) {
+            questions.retain(|it| column_of(it, draft).is_some());
+        } else if questions.iter().any(changes_others) {
+            questions.retain(changes_others);
         }
-    }
-    if is_stale {
+        if questions.is_empty() {
+            break;
+        }
+        for question in questions {
+            if let Some(answer) = ask_question(&question, draft, kind).await? {
+                draft.answer(&answer);
+            }
+            asked.push(question.text);
+        }
         draft.refresh(source).map_err(failure)?;
     }
-    if draft.lacks_zone() {
+    if draft.form.is_none() && draft.lacks_zone() {
         change(draft, kind, Entry::TimeZone).await?;
     }
     Ok(())
@@ -86,14 +95,12 @@ pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Resul
 
 /// A question about one column lists only its likely fields, so a last choice leads to all others.
 async fn ask_question(question: &Question, draft: &mut Draft, kind: Kind) -> Reply<Answer> {
-    let column = match question.choices.first() {
-        Some((_, Answer::Columns(entries))) if entries.len() == 1 && entries[0].1 == "ignore" => {
-            draft.columns.iter().position(|it| it.title == entries[0].0)
-        }
-        _ => None,
+    let column = column_of(question, draft);
+    let choice = |(label, answer): &(String, Answer)| match answer {
+        Answer::Code { meaning, .. } => (explained(meaning.code), Some(answer.clone())),
+        _ => (label.clone(), Some(answer.clone())),
     };
-    let mut choices: Vec<_> =
-        question.choices.iter().map(|(label, it)| (label.clone(), Some(it.clone()))).collect();
+    let mut choices: Vec<_> = question.choices.iter().map(choice).collect();
     choices.extend(column.map(|_| ("another field: show all".to_owned(), None)));
     match (choose(&question.text, &choices).await?, column) {
         (Some(None), Some(column)) => field(draft, column, kind).await,
@@ -102,11 +109,18 @@ async fn ask_question(question: &Question, draft: &mut Draft, kind: Kind) -> Rep
     }
 }
 
-/// The answer that leaves unread all columns that are doubted only for their values, if there are many.
-pub(super) fn ignoring_the_rest(draft: &Draft) -> Option<Answer> {
-    let rest = draft.unknown_columns().into_iter();
-    let entries: Vec<_> = rest.map(|it| (draft.columns[it].title.clone(), "ignore")).collect();
-    (!entries.is_empty()).then_some(Answer::Columns(entries))
+/// The position of the one column that a question is about.
+fn column_of(question: &Question, draft: &Draft) -> Option<usize> {
+    match question.choices.first() {
+        Some((_, Answer::Columns(entries))) if entries.len() == 1 && entries[0].1 == "ignore" => {
+            draft.columns.iter().position(|it| it.title == entries[0].0)
+        }
+        _ => None,
+    }
+}
+
+fn explained(code: &str) -> String {
+    format!("{code:17}  {}", explanation(code))
 }
 
 /// Asks for a column's field. A last choice keeps that, and changes the qualifiers in the draft.
@@ -144,7 +158,8 @@ async fn qualifiers(column: &DraftColumn) -> Reply<Vec<&'static str>> {
 }
 
 async fn unit() -> Reply<String> {
-    let request = "Type how much of your currency an amount of 1 is, such as 1000, or unknown: ";
+    let request =
+        "Type how much of your currency an amount of 1 is, such as 1000 or 0.01, or unknown: ";
     ask("", request, |text| Setting::AmountUnit.check(text).is_ok().then(|| text.to_owned())).await
 }
 
@@ -152,7 +167,7 @@ async fn meaning(column: &DraftColumn, index: usize) -> Reply<Answer> {
     let entry = &column.codes[index];
     let choice = |&code: &&'static str| {
         let (title, value) = (column.title.clone(), entry.value.clone());
-        (code.to_owned(), Answer::Code { title, value, meaning: CodeMeaning { code, days: None } })
+        (explained(code), Answer::Code { title, value, meaning: CodeMeaning { code, days: None } })
     };
     let choices: Vec<_> = column.code_choices.iter().map(choice).collect();
     let question = format!("What does \"{}\" mean?", mask_identifiers(&entry.value));
@@ -218,7 +233,7 @@ async fn choose<T: Clone>(question: &str, choices: &[(String, T)]) -> Reply<T> {
     ask(&menu(question, choices.iter().map(|it| it.0.clone())), &request, parse).await
 }
 
-fn menu(question: &str, labels: impl Iterator<Item = String>) -> String {
+pub(super) fn menu(question: &str, labels: impl Iterator<Item = String>) -> String {
     let mut text = format!("\n{}\n", printable(question));
     for (number, label) in (1..).zip(labels) {
         let _ = writeln!(text, "{number:>3}  {}", printable(label.trim_end()));
@@ -227,7 +242,11 @@ fn menu(question: &str, labels: impl Iterator<Item = String>) -> String {
 }
 
 /// Repeats the request until the answer is empty or valid.
-async fn ask<T>(introduction: &str, request: &str, parse: impl Fn(&str) -> Option<T>) -> Reply<T> {
+pub(super) async fn ask<T>(
+    introduction: &str,
+    request: &str,
+    parse: impl Fn(&str) -> Option<T>,
+) -> Reply<T> {
     let mut line = read_line(&format!("{introduction}{request}")).await?;
     while !line.is_empty() {
         if let Some(value) = parse(&line) {

@@ -1,11 +1,12 @@
 //! The screen on which a person corrects and confirms the draft of a map.
 //!
-//! `view` lays the draft out as numbered entries, and `edit` asks for their new values.
+//! A loan list starts with its `form`. Then `view` lays the draft out as numbered entries, and `edit` asks for their new values.
 
 mod edit;
+mod form;
 mod view;
 
-use interlock_import::{Answer, Draft, Error, Example, Input, Kind, Map, Source};
+use interlock_import::{Draft, Error, Example, Input, Kind, Map, Source};
 
 use self::view::{Entry, Scope, Screen};
 use super::failure;
@@ -26,7 +27,7 @@ enum Command {
     Confirm(Box<Map>),
     AnswerQuestions,
     Change(Entry),
-    IgnoreTheRest(Answer),
+    ShowForm,
     ShowAll,
 }
 
@@ -56,6 +57,14 @@ pub(in crate::commands) async fn confirm(
     let mut scope = if draft.has_changes() { Scope::Changes } else { Scope::All };
     let (mut previewed, mut examples) = (None, Ok(Vec::new()));
     loop {
+        while draft.form.is_some() {
+            let before = draft.map.clone();
+            form::fill(name, &mut draft).await?;
+            if draft.map != before {
+                draft.refresh(source).map_err(failure)?;
+            }
+            edit::answer_questions(&mut draft, kind, source).await?;
+        }
         let map = draft.confirm();
         if map != previewed {
             examples = match &map {
@@ -69,10 +78,7 @@ pub(in crate::commands) async fn confirm(
             Command::Confirm(map) => return Ok(*map),
             Command::ShowAll => scope = Scope::All,
             Command::AnswerQuestions => edit::answer_questions(&mut draft, kind, source).await?,
-            Command::IgnoreTheRest(answer) => {
-                draft.answer(&answer);
-                draft.refresh(source).map_err(failure)?;
-            }
+            Command::ShowForm => draft.open_form(),
             Command::Change(entry) => {
                 edit::change(&mut draft, kind, entry).await?;
                 draft.refresh(source).map_err(failure)?;
@@ -84,12 +90,12 @@ pub(in crate::commands) async fn confirm(
 async fn read_command(screen: &Screen<'_>) -> Result<Command, Failure> {
     let (entries, mut map) = (screen.entries(), screen.draft.confirm());
     let has_questions = !screen.draft.questions().is_empty();
-    let mut rest = edit::ignoring_the_rest(screen.draft);
+    let has_form = screen.draft.has_fields() && screen.scope == Scope::All;
     let keys = [
         (map.is_some(), "y confirms the map"),
         (has_questions, "Enter answers the questions"),
         (true, "a number changes that entry"),
-        (rest.is_some(), "i ignores the unknown columns"),
+        (has_form, "f shows the fields"),
         (screen.scope == Scope::Changes, "a shows all"),
         (true, "n stops"),
     ];
@@ -100,7 +106,7 @@ async fn read_command(screen: &Screen<'_>) -> Result<Command, Failure> {
         let command = match read_line(&text).await?.to_ascii_lowercase().as_str() {
             "y" | "yes" => map.take().map(Box::new).map(Command::Confirm),
             "n" | "no" | "q" => return Err(stopped()),
-            "i" => rest.take().map(Command::IgnoreTheRest),
+            "f" => has_form.then_some(Command::ShowForm),
             "a" => Some(Command::ShowAll),
             "" => has_questions.then_some(Command::AnswerQuestions),
             number => numbered(&entries, number).copied().map(Command::Change),

@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use interlock_import::{Draft, DraftSetting, Example, Kind, Setting, TermKind};
+use interlock_i18n::{Language, msg};
+use interlock_import::{Draft, DraftSetting, Example, Kind, Setting, Status, TermKind};
 use interlock_tables::mask_identifiers;
 
 use crate::output::{counted, printable};
@@ -12,8 +13,8 @@ use crate::times::localised;
 /// The most characters of a sample value that are shown.
 const MAX_SAMPLE_CHARS: usize = 24;
 /// Stands for the value of an entry that the person has to give.
-const OPEN: &str = "?";
-const SAMPLES: &str = "FIRST VALUES";
+pub(super) const OPEN: &str = "?";
+pub(super) const SAMPLES: &str = "FIRST VALUES";
 
 /// Something that a person can change, by its position in the draft.
 #[derive(Clone, Copy)]
@@ -111,9 +112,13 @@ impl Screen<'_> {
             Entry::Code { column, code } => {
                 let code = &columns[column].codes[code];
                 let meaning = code.meaning.filter(|_| !code.is_open);
+                let explanation = meaning.map(|it| explanation(it.code)).unwrap_or_default();
                 let meaning = meaning.map_or_else(|| OPEN.to_owned(), |it| it.to_string());
                 let value = mask_identifiers(&code.value);
-                (Section::Codes, vec![title(column), value, code.rows.to_string(), meaning])
+                (
+                    Section::Codes,
+                    vec![title(column), value, code.rows.to_string(), meaning, explanation],
+                )
             }
             Entry::Setting(index) => {
                 let it = &settings[index];
@@ -159,7 +164,7 @@ impl Screen<'_> {
         let sections: [(_, &[&str]); 5] = [
             (Section::Columns, &["NO.", "COLUMN", SAMPLES, "READ AS"]),
             (Section::Unread, &["NO.", "NOT READ", SAMPLES]),
-            (Section::Codes, &["NO.", "COLUMN", "CODE", "ROWS", "MEANS"]),
+            (Section::Codes, &["NO.", "COLUMN", "CODE", "ROWS", "READ AS", "MEANS"]),
             (Section::Formats, &["NO.", "FORMAT", SAMPLES, "READ AS"]),
             (Section::Terms, &["NO.", "TEXT", "MEANS"]),
         ];
@@ -204,8 +209,23 @@ impl fmt::Display for Screen<'_> {
         match self.examples {
             Ok(examples) => write_list(f, "With this map", examples),
             Err(error) => write_list(f, "No rows can be shown", format!("{error:#}").lines()),
-        }
+        }?;
+        let titles: Vec<_> =
+            draft.telling_columns().map(|it| mask_identifiers(&it.title)).collect();
+        let warning = |caution: &str| {
+            msg!(ui_import_caution, caution, columns = titles.join(", ")).text(Language::English)
+        };
+        write_list(f, "Warnings", draft.cautions().into_iter().map(warning))
     }
+}
+
+/// What a code such as `RUNNING` means, in a few words; empty if its name says it all.
+pub(super) fn explanation(code: &str) -> String {
+    let is_status = Status::ALL.iter().any(|(_, name)| *name == code);
+    let message =
+        if is_status { msg!(ui_import_status, status = code) } else { msg!(ui_import_code, code) };
+    let text = message.text(Language::English);
+    if text.eq_ignore_ascii_case(code) { String::new() } else { text }
 }
 
 pub(super) const fn setting_name(setting: Setting) -> &'static str {
@@ -242,12 +262,13 @@ fn unit(value: &str) -> String {
     match value {
         OPEN => OPEN.to_owned(),
         "1" => "as written".to_owned(),
+        "0.01" => "in cents".to_owned(),
         "unknown" => "unknown, so not sent".to_owned(),
         factor => format!("multiplied by {factor}"),
     }
 }
 
-fn samples(values: &[String]) -> String {
+pub(super) fn samples(values: &[String]) -> String {
     let short = |value: &String| match value.char_indices().nth(MAX_SAMPLE_CHARS) {
         Some((end, _)) => format!("{}…", &value[..end]),
         None => value.clone(),

@@ -1,0 +1,265 @@
+//! The form on which a person says which column has each field of a loan list.
+//!
+//! Filling it in does not read the file. Whether a field needs an answer depends on what was found,
+//! and not on how many other columns the list has.
+
+use std::collections::BTreeSet;
+
+use interlock_record::{Country, IdType};
+use interlock_tables::{Concern, usual_name};
+
+use super::profile::Shape;
+use super::{ColumnDoubt, Draft, DraftColumn};
+use crate::Kind;
+use crate::field::Qualifier;
+use crate::map::IGNORE;
+
+const LOAN: &str = "loan";
+const ID_NUMBER: &str = "id_number";
+const BVN: &str = "bvn";
+const DAYS: &str = "days_overdue";
+const STATUS: &str = "status";
+pub(super) const AMOUNT: &str = "overdue_amount";
+const BALANCE: &str = "balance";
+const WRITTEN_OFF: &str = "written_off";
+const OTHER_DEBT: &str = "arrears";
+const OVERDUE_SINCE: &str = "overdue_since";
+const FIELDS: [&str; 17] = [
+    LOAN,
+    BVN,
+    ID_NUMBER,
+    "document_type",
+    "role",
+    "phone",
+    DAYS,
+    STATUS,
+    AMOUNT,
+    BALANCE,
+    "granted_at",
+    "closed_at",
+    "notice_ref",
+    "applied_measure",
+    "sold",
+    WRITTEN_OFF,
+    OTHER_DEBT,
+];
+
+/// The guesses and answers so far. Columns are named by their positions in [`Draft::columns`].
+#[derive(Debug, Clone)]
+pub struct Form {
+    /// The country whose identity numbers are expected.
+    pub country: Country,
+    /// What each column is read as, or `ignore`.
+    names: Vec<&'static str>,
+    shapes: Vec<Shape>,
+    answered_columns: BTreeSet<usize>,
+    pub(super) open_fields: BTreeSet<&'static str>,
+}
+
+/// One line of a [`Form`].
+#[derive(Debug, Clone)]
+pub struct FormField {
+    /// Its name in a map, or `bvn`.
+    pub name: &'static str,
+    /// The columns that have it.
+    pub columns: Vec<usize>,
+    /// Whether several columns can.
+    pub takes_several: bool,
+    /// Whether there is no safe guess, so that a person has to choose a column or none.
+    pub is_open: bool,
+}
+
+impl Form {
+    /// The fields, in the order in which to show them.
+    pub fn fields(&self) -> Vec<FormField> {
+        let names = FIELDS.into_iter().filter(|it| *it != BVN || self.country == Country::NIGERIA);
+        names
+            .map(|name| FormField {
+                name,
+                columns: self.columns(name),
+                takes_several: ["phone", DAYS, AMOUNT, "sold", WRITTEN_OFF, OTHER_DEBT]
+                    .contains(&name),
+                is_open: self.open_fields.contains(name),
+            })
+            .collect()
+    }
+
+    /// Whether the form shows the columns that a map reads under this name.
+    pub fn shows(name: &str) -> bool {
+        name == IGNORE || FIELDS.contains(&form_field(name))
+    }
+
+    /// The columns that are not read.
+    pub fn unread_columns(&self) -> Vec<usize> {
+        self.columns(IGNORE)
+    }
+
+    /// Gives a field exactly these columns. A field that loses its last column to it needs a new answer.
+    pub fn choose(&mut self, field: &'static str, columns: &[usize]) {
+        let before = self.fields();
+        let is_number = |name: &str| [ID_NUMBER, BVN].contains(&name);
+        // A row has only one identity number.
+        let is_replaced = |name: &str| {
+            name == field || (is_number(name) && is_number(field) && !columns.is_empty())
+        };
+        let shown = self.columns(field);
+        for (column, name) in self.names.iter_mut().enumerate() {
+            if columns.contains(&column) {
+                *name = match (field, self.shapes[column]) {
+                    _ if shown.contains(&column) => *name,
+                    (DAYS, Shape::Dates) => OVERDUE_SINCE,
+                    (OTHER_DEBT, Shape::Dates) => "unpaid_since",
+                    (OTHER_DEBT, Shape::Codes) => "classification",
+                    _ => field,
+                };
+            } else if is_replaced(form_field(name))
+                || (columns.is_empty() && shown.contains(&column))
+            {
+                *name = IGNORE;
+            } else {
+                continue;
+            }
+            self.answered_columns.insert(column);
+        }
+        for other in before.iter().filter(|it| it.name != OTHER_DEBT && !it.columns.is_empty()) {
+            if self.columns(other.name).is_empty() {
+                self.open_fields.insert(other.name);
+            }
+        }
+        self.open_fields.retain(|it| !is_replaced(it));
+    }
+
+    fn columns(&self, field: &str) -> Vec<usize> {
+        let own: Vec<_> =
+            (0..self.names.len()).filter(|it| form_field(self.names[*it]) == field).collect();
+        match field {
+            LOAN if own.is_empty() => self.columns("contract_no"),
+            DAYS if own.is_empty() => self.columns(OVERDUE_SINCE),
+            _ => own,
+        }
+    }
+}
+
+impl Draft {
+    /// Whether it is a loan list whose columns are known.
+    pub fn has_fields(&self) -> bool {
+        self.kind == Kind::Loans && !self.columns.is_empty()
+    }
+
+    /// Opens the form with the columns as they are read now.
+    pub fn open_form(&mut self) {
+        let known = self.kind.columns();
+        let name = |column: &DraftColumn| match column.read_as {
+            _ if matches!(column.doubt, Some(ColumnDoubt::New | ColumnDoubt::Owner(_))) => None,
+            Some(ID_NUMBER) if column.qualifiers.has(Qualifier::Bvn) => Some(BVN),
+            // A table that does not open has no checks yet.
+            None if self.problem.is_some() && column.key.is_none() => {
+                usual_name(&column.title, &known, self.kind.checks())
+                    .filter(|name| known.iter().all(|it| it.name != *name))
+            }
+            name => name,
+        };
+        self.form = self.has_fields().then(|| Form {
+            country: self.country,
+            names: self.columns.iter().map(|it| name(it).unwrap_or(IGNORE)).collect(),
+            shapes: self.columns.iter().map(|it| it.shape).collect(),
+            answered_columns: BTreeSet::new(),
+            open_fields: BTreeSet::new(),
+        });
+    }
+
+    /// Opens the form for the first time, with a question wherever a guess could do harm.
+    pub(super) fn guess_form(&mut self) {
+        self.open_form();
+        let Some(mut form) = self.form.take() else { return };
+        let open = form.fields().into_iter().filter(|it| self.needs_answer(it, &form));
+        form.open_fields = open.map(|it| it.name).collect();
+        self.form = Some(form);
+    }
+
+    fn needs_answer(&self, field: &FormField, form: &Form) -> bool {
+        let lacks = |name| form.columns(name).is_empty();
+        let is_mapped = |name| form.columns(name).iter().any(|it| self.columns[*it].key.is_some());
+        let has_owner_question = self.columns.iter().any(|it| {
+            matches!(it.doubt, Some(ColumnDoubt::Owner(_)))
+                && (it.read_as == Some(ID_NUMBER)
+                    || it.concern == Some(Concern::Identifier(IdType::IdNumber)))
+        });
+        match field.name {
+            _ if field.columns.len() > 1 && !field.takes_several => true,
+            name if is_mapped(name) => false,
+            LOAN => lacks(LOAN) || self.columns.iter().any(|it| it.doubt == Some(ColumnDoubt::Key)),
+            // These countries have two numbers, and the members must use the same one.
+            ID_NUMBER | BVN if [Country::INDIA, Country::NIGERIA].contains(&self.country) => {
+                !is_mapped(ID_NUMBER) && !is_mapped(BVN)
+            }
+            ID_NUMBER => lacks(ID_NUMBER) && !has_owner_question,
+            DAYS => field.columns.iter().all(|it| form.names[*it] == OVERDUE_SINCE),
+            AMOUNT => field.columns.len() != 1,
+            _ if !field.columns.is_empty() => false,
+            STATUS => lacks(DAYS) || self.may_end_flags,
+            // Otherwise one cell would end a flag, with no amount to check it against.
+            BALANCE => self.may_end_flags && lacks(AMOUNT) && !lacks(STATUS),
+            WRITTEN_OFF => self.may_end_flags && lacks(AMOUNT) && lacks(STATUS),
+            _ => false,
+        }
+    }
+
+    /// Closes the form unless a field is open. Its answers show after [`Self::refresh`].
+    pub fn accept_form(&mut self) {
+        let Some(form) = self.form.take_if(|it| it.open_fields.is_empty()) else { return };
+        self.drop_doubts_about_unread_columns();
+        for &column in &form.answered_columns {
+            let title = self.columns[column].title.clone();
+            let key = self.key(&title);
+            match form.names[column] {
+                ID_NUMBER => self.map.assign(&key, ID_NUMBER),
+                BVN => self.map.assign(&key, "id_number, bvn"),
+                AMOUNT if form.columns(AMOUNT).len() > 1 => {
+                    self.assign(&title, AMOUNT);
+                    self.map.assign(&key, "overdue_amount, part");
+                }
+                name => self.assign(&title, name),
+            }
+        }
+    }
+
+    /// The person has seen these columns on the form.
+    pub(super) fn drop_doubts_about_unread_columns(&mut self) {
+        for column in &mut self.columns {
+            column.doubt.take_if(|it| matches!(it, ColumnDoubt::LooksLike(_)));
+        }
+    }
+
+    /// What a person should know before confirming a new map for loans: `NO_DAYS`, `NO_AMOUNT`, and `UNREAD` if
+    /// there are [telling columns](Self::telling_columns).
+    pub fn cautions(&self) -> Vec<&'static str> {
+        if !self.has_fields() || self.map.is_confirmed() {
+            return Vec::new();
+        }
+        let cautions = [
+            (
+                "NO_DAYS",
+                ![DAYS, "other_days_overdue", OVERDUE_SINCE].iter().any(|it| self.reads(it)),
+            ),
+            ("NO_AMOUNT", !self.reads(AMOUNT)),
+            ("UNREAD", self.telling_columns().next().is_some()),
+        ];
+        cautions.into_iter().filter(|it| it.1).map(|it| it.0).collect()
+    }
+
+    /// The unread columns that may give some loans another state.
+    pub fn telling_columns(&self) -> impl Iterator<Item = &DraftColumn> {
+        self.columns.iter().filter(|it| it.is_telling && it.read_as.is_none())
+    }
+}
+
+/// The field of the form under which a map's field is shown.
+fn form_field(name: &str) -> &str {
+    match name {
+        "other_days_overdue" => DAYS,
+        "classification" | "owed" | "interest" | "remaining" | "unpaid_since" | "enforced"
+        | "paid_by_other" => OTHER_DEBT,
+        name => name,
+    }
+}

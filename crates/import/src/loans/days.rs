@@ -1,0 +1,95 @@
+//! A row's days overdue: from a count, a status, the date when the arrears began, or an overdue amount of zero.
+
+use interlock_record::{Span, Time};
+use interlock_tables::{Cause, cause};
+
+use super::read::MONTH;
+use crate::Status;
+use crate::field::{Field, Qualifier};
+use crate::mapping::{Cell, Fields, Stated, contradiction};
+use crate::status::quoted;
+
+/// The days overdue on `as_of`. `stated` is the status column's value, and `status` that of the whole row.
+pub(super) fn days_overdue<'a>(
+    row: &Fields<'a>,
+    stated: Stated<'a, Status>,
+    status: Option<Status>,
+    as_of: Time,
+) -> Result<Stated<'a, u16>, Cause> {
+    let days = with_days_of_status(largest_count(row)?, stated)?;
+    if days.is_some() || !matches!(status, None | Some(Status::Running | Status::Overdue)) {
+        return Ok(days);
+    }
+    let zero = if status == Some(Status::Overdue) {
+        None
+    } else {
+        row.nothing_overdue().map(|cell| (0, cell))
+    };
+    if row.has(Field::Days) || row.has(Field::OtherDays) {
+        return Ok(zero);
+    }
+    let Some(title) = row.start_of_arrears() else { return Ok(None) };
+    let missing = || {
+        cause!(NoDays, "expected the date when the arrears began, or an overdue amount of 0")
+            .under(title)
+    };
+    days_since_start(row, as_of)?.or(zero).ok_or_else(missing).map(Some)
+}
+
+/// The days since the earliest date on which arrears began.
+fn days_since_start<'a>(row: &Fields<'a>, as_of: Time) -> Result<Stated<'a, u16>, Cause> {
+    row.date(Field::OverdueSince)?;
+    row.check_readable(|it| it == Field::OverdueSince)?;
+    let counts = row.all(Field::OverdueSince).filter_map(|it| Some((it.days_until(as_of)?, *it)));
+    let Some((days, cell)) = counts.max_by_key(|it| it.0) else { return Ok(None) };
+    let days = u16::try_from(days).map_err(|_| {
+        cause!(BadDate, "{cell}: the arrears cannot begin after the date of this import")
+            .quoting(cell.title())
+    })?;
+    // With 0 days, arrears that begin on the list's date would count as a repayment.
+    Ok(Some((days.max(1), cell)))
+}
+
+/// The largest of the row's counts of days overdue.
+fn largest_count<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, Cause> {
+    row.get(Field::OtherDays)?;
+    let count = |cell: Cell<'a>, name: &dyn std::fmt::Display| {
+        match cell
+        .days()
+        .filter(|_| !row.may_be_grouped(&cell))
+    {
+        Some(days) => Ok((days, cell)),
+        None if row.is_confirmed && cell.is_negative() => Err(cause!(
+            BadDays,
+            "{name}: expected a whole number of days, got {}: if that means not due yet, add the qualifier signed in the map",
+            quoted(cell.text)
+        ).in_field(name.to_string())),
+        None => Err(cause!(BadDays, "{name}: expected a whole number of days, got {}", quoted(cell.text)).in_field(name.to_string())),
+    }
+    };
+    let mut largest = row.get(Field::Days)?.map(|it| count(it, &Field::Days.name())).transpose()?;
+    for cell in row.all(Field::OtherDays) {
+        let (days, cell) = count(*cell, cell.title())?;
+        // No overdue interest does not mean no overdue principal.
+        let is_complete = !row.has(Field::Days) && !cell.is(Qualifier::Interest);
+        if largest.as_ref().map_or(days > 0 || is_complete, |it| days > it.0) {
+            largest = Some((days, cell));
+        }
+    }
+    Ok(largest)
+}
+
+/// The counted days, or else those that the status stands for.
+fn with_days_of_status<'a>(
+    counted: Stated<'a, u16>,
+    status: Stated<'a, Status>,
+) -> Result<Stated<'a, u16>, Cause> {
+    match (counted, status.and_then(|(_, cell)| Some((cell.reading.days()?, cell)))) {
+        (Some((days, count)), Some((least, status)))
+            if Span::from_days(least.saturating_sub(days)) > MONTH || (days == 0 && least > 0) =>
+        {
+            Err(contradiction(&count, &status, "they disagree on the days overdue"))
+        }
+        (counted, least) => Ok(counted.or(least)),
+    }
+}

@@ -1,0 +1,108 @@
+//! Mistakes in a list that no single row shows: changed loan numbers, placeholders, and amounts that are not sent.
+
+use std::collections::BTreeMap;
+
+use interlock_client::{Client, PreviewLoans};
+use interlock_tables::cause;
+use interlock_wire::v1::{self, DiagnosticCode};
+
+use super::Plan;
+use super::plan::code;
+use super::standing::StandingFlags;
+use crate::Error;
+use crate::field::Field;
+use crate::items::ItemId;
+use crate::node::MAX_BATCH;
+
+/// From so many loans under one identifier, it may be a placeholder.
+const MANY_LOANS: usize = 8;
+
+impl Plan {
+    /// Amounts under `arrears` are not sent, because they may be only a part of the debt, or a number of instalments.
+    pub(super) fn warn_of_unsent_arrears(&mut self) {
+        let mapping = &self.input.mapping;
+        let arrears =
+            mapping.columns().find(|it| it.field() == Some(Field::Arrears) && it.is_sum());
+        if let Some(column) = arrears
+            && !mapping.has(Field::OverdueAmount)
+        {
+            let warning = cause!(
+                SmallArrears,
+                "this column is only checked, so even arrears below min_overdue_amount are flagged: assign overdue_amount in a map"
+            );
+            self.input.warnings.push(warning.under(column.place.title.as_str()));
+        }
+    }
+
+    /// Warns about the arrears of identifiers with many loans. A batch has each borrower's loans next to each other.
+    pub(super) fn warn_of_many_loans(&mut self, batch: &[ItemId]) {
+        let warning = cause!(
+            ManyLoans,
+            "{MANY_LOANS} or more loans have this borrower's number: check that it is not a placeholder for different people"
+        );
+        let loans: Vec<_> =
+            batch.iter().map(|id| (self.items.text(*id).borrower(), self.items.get(*id))).collect();
+        let groups = loans.chunk_by(|one, other| one.0 == other.0);
+        for (_, item) in groups.filter(|it| it.len() >= MANY_LOANS).flatten() {
+            if item.data.is_in_arrears() {
+                self.input.rows.warn(item.row, &warning);
+            }
+        }
+    }
+
+    /// Stops a list that has a borrower's flagged loan under a number with other leading zeros. If the node
+    /// already has both numbers, stopping would prevent nothing, so the row gets a warning.
+    pub(super) async fn check_leading_zeros(
+        &mut self,
+        node: &Client,
+        standing: &StandingFlags,
+    ) -> Result<(), Error> {
+        let absent = standing.loans().filter(|it| {
+            it.bytes().all(|byte| byte.is_ascii_digit())
+                && self.items.find(it).is_empty()
+                && !self.input.has_unread_row(it)
+        });
+        let absent: BTreeMap<_, _> =
+            absent.map(|it| (it.trim_start_matches('0'), it.to_owned())).collect();
+        let renamed: Vec<_> = self
+            .items
+            .ids()
+            .filter_map(|id| {
+                Some((id, absent.get(self.items.key(id).trim_start_matches('0'))?.clone()))
+            })
+            .collect();
+        for batch in renamed.chunks(MAX_BATCH) {
+            let mut request = self.request(batch.iter().map(|it| it.0));
+            request.ignore_quota = true;
+            for (report, (_, flagged)) in request.loans.iter_mut().zip(batch) {
+                report.loan.clone_from(flagged);
+            }
+            let outcomes = node.call(&PreviewLoans(request)).await?.outcomes;
+            let loans = batch.iter().map(|it| self.items.key(it.0).to_owned()).collect();
+            let stored = node.call(&v1::GetLoansRequest { loans }).await?.loans;
+            for ((id, flagged), outcome) in batch.iter().zip(outcomes) {
+                // Another borrower's loan has a similar number by chance.
+                if outcome.borrower_corrected
+                    || code(&outcome) == DiagnosticCode::LoanNeedsConfirmation
+                {
+                    continue;
+                }
+                let listed = self.items.key(*id);
+                let row = self.items.get(*id).row;
+                let cause = cause!(
+                    LostZeros,
+                    "loan {listed} is flagged as {flagged}, so a spreadsheet has probably removed leading zeros: format the column as text, and export the list again. If {flagged} was wrong, report it as REPORTED_IN_ERROR"
+                );
+                if stored.iter().all(|it| it.loan != listed) {
+                    return Err(Error::at(
+                        self.input.name(),
+                        self.input.rows.line(row).unwrap_or(1),
+                        cause,
+                    ));
+                }
+                self.input.rows.warn(row, &cause);
+            }
+        }
+        Ok(())
+    }
+}

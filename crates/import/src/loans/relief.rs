@@ -1,0 +1,41 @@
+//! Which fields a row without arrears needs. Refusing such a row leaves its borrower flagged, so an
+//! unusable value refuses it only if that value could have shown a debt.
+
+use interlock_tables::{Cause, cause};
+use interlock_wire::v1::LoanStatus;
+
+use crate::field::Field;
+use crate::mapping::Fields;
+
+/// Whether a field must be readable in a row with this status, which is not one of arrears.
+pub(super) fn is_needed(field: Field, status: LoanStatus, row: &Fields<'_>) -> bool {
+    let is_current = status == LoanStatus::Current;
+    let is_settled = status == LoanStatus::Settled;
+    match field {
+        Field::Contract
+        | Field::GrantedAt
+        | Field::Notice
+        | Field::Measure
+        | Field::ReportDate
+        | Field::Currency
+        | Field::Instalment
+        | Field::Impersonated => false,
+        Field::OverdueSince | Field::UnpaidSince | Field::Enforced => is_current,
+        Field::NotGranted | Field::ClosedAt => !is_settled,
+        Field::Remaining => is_settled,
+        Field::Balance if is_settled => true,
+        // Together, these show a loan that has matured and still has a balance.
+        Field::Balance | Field::MaturesAt | Field::Extended => {
+            is_current && row.has(Field::Balance) && row.has(Field::MaturesAt)
+        }
+        _ => true,
+    }
+}
+
+/// A warning for each unreadable field that is not needed. The loan date and the balance have their own.
+pub(super) fn unreadable_extras(row: &Fields<'_>, status: LoanStatus) -> Vec<Cause> {
+    let is_extra =
+        |it| !matches!(it, Field::GrantedAt | Field::Balance) && !is_needed(it, status, row);
+    let warning = cause!(NotNeeded, "this unusable value is not needed, and is left out");
+    row.unreadable(is_extra).map(|it| warning.clone().under_field(it.name())).collect()
+}

@@ -14,6 +14,7 @@ import {
   openPage,
   search,
   temporaryDirectory,
+  unfold,
 } from "./harness/index.mjs";
 
 const temporary = temporaryDirectory();
@@ -42,6 +43,30 @@ test("the demo has work of every kind, and its links sign in", async (t) => {
   }
 });
 
+test("the first screen has the answer, the actions and a lane for each lender that flagged", async (t) => {
+  const page = await enter(t, accounts[0]);
+  await search(page, examples[0].search);
+  for (const part of ["#answer", ".timeline", "#actions"]) {
+    const { y, height } = await page.locator(part).boundingBox();
+    assert.ok(y + height <= page.viewportSize().height, `${part} ends at ${y + height}`);
+  }
+  const lenders = await page.locator(".lender:has(.flag):has(.active) b").allInnerTexts();
+  assert.deepEqual(lenders.sort(), ["Bluefinch Finance", "Larkspur Credit", "Tidewell Loans"]);
+  await search(page, examples[1].search);
+  assert.ok((await page.locator(".lender .relief").count()) > 0);
+  await search(page, examples[3].search);
+  assert.equal(await page.locator(".lender .dispute").count(), 1);
+  // The lenders at which this person only applied stay unnamed.
+  await search(page, examples.at(-1).search);
+  assert.equal(await page.locator(".lender").count(), 0);
+});
+
+test("a row of the work list has one line of detail", async (t) => {
+  const page = await enter(t, accounts[0]);
+  const heights = await page.locator(".work .text small").evaluateAll((all) => all.map((it) => it.clientHeight));
+  assert.ok(heights.length > 0 && heights.every((height) => height < 25), heights.join());
+});
+
 async function showResults(page) {
   await page.goto("/reports/results");
   await page.locator("#why").fill("Annual review");
@@ -52,13 +77,17 @@ async function showResults(page) {
 test("the results are those of the demo's history, and name no other lender", async (t) => {
   const page = await enter(t, accounts[0]);
   await showResults(page);
+  const summary = await page.locator("main").innerText();
+  assert.match(summary, /Shared warning only\s+6 of 20 loans\s+30%\s+No warning\s+7 of 97 loans\s+7\.2%.*existing customers.*not counted/s);
+  assert.ok(summary.split(/\s+/).length < 200, summary);
+  await unfold(page, "#results details");
   const [report] = await Promise.all([page.waitForEvent("popup"), page.getByText("Printable report").click()]);
   await report.waitForLoadState();
   for (const [label, ...expected] of [
     ["Applications with a warning", "1 of 36", "8 of 36", "7 of 36"],
     ["Bad loans warned of", "1 of 14", "7 of 14", "6 of 14"],
-    ["Good borrowers troubled", "3 of 107", "17 of 107", "14 of 107"],
-    ["Good borrowers questioned", "3 of 107", "15 of 107", "12 of 107"],
+    ["Not bad within 90 days, but warned of", "3 of 107", "17 of 107", "14 of 107"],
+    ["Not bad within 90 days, but asked for proof", "3 of 107", "15 of 107", "12 of 107"],
     ["Wrongful measures", "0", "5", "5"],
     ["Matched to a check", "149", "14 of 121", "25", "3"],
     ["Of these, warned of only with sharing", "24", "6 of 20", "4", "0"],
@@ -91,6 +120,7 @@ for (const language of LANGUAGES) {
       await checkAllWidths(page);
     }
     await showResults(page);
+    await unfold(page, "#results details");
     await checkAllWidths(page);
     await search(page, examples[0].search);
     await page.locator("details").evaluateAll((all) => all.forEach((details) => (details.open = true)));

@@ -18,6 +18,7 @@ import {
   startSession,
   subject,
   submitAction,
+  unfold,
 } from "./harness/index.mjs";
 
 const MARKUP = "<img src=x onerror=alert(1)>";
@@ -66,8 +67,17 @@ test("an ID number, a customer reference and a loan number find the same answer"
     assert.match(await page.locator("#answer").innerText(), /Since.*Until.*\d{4} at the earliest.*Why.*overdue/is);
   }
   assert.match(await page.locator("#answer").innerText(), /Our own decision, “Locked”, stays in force/);
-  assert.match(await page.locator("#letter").innerText(), /service@\w+\.example/);
+  assert.match(await unfold(page, "#letter-card"), /service@\w+\.example/);
   assert.match(await acme.cli(["lookup-log"]), /chen.*Customer enquiry/);
+});
+
+test("the letter is folded, and stays open when its language changes", async (t) => {
+  const page = await signIn(t, site, clerk);
+  await search(page, "C-1");
+  assert.equal(await page.locator("#letter:visible, #attributes dd:visible").count(), 0);
+  await unfold(page, "#letter-card");
+  await follow(page.locator("#letter-card a"));
+  assert.match(await page.locator("#letter:visible").innerText(), /借款服务状态/);
 });
 
 test("the page and its letter both lead with our own stricter measure", async (t) => {
@@ -79,7 +89,7 @@ test("the page and its letter both lead with our own stricter measure", async (t
   const answer = await page.locator("#answer").innerText();
   assert.match(answer, /No credit can be given.*We lift it.*overdue.*“Ask for proof” would apply/is);
   assert.doesNotMatch(answer, /at the earliest/);
-  const letter = await page.locator("#letter").innerText();
+  const letter = await unfold(page, "#letter-card");
   assert.match(letter, /What applies to you at Acme Credit: we cannot offer you credit/);
   assert.doesNotMatch(letter, /nothing is restricted/);
 });
@@ -194,6 +204,8 @@ test("a look-up needs only the keyboard", async (t) => {
   assert.equal(await measure(page), "Locked");
 
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  await tabTo("#letter-card summary");
+  await page.keyboard.press("Enter");
   await tabTo("button[data-copy]");
   await page.keyboard.press("Enter");
   await page.getByRole("button", { name: "Copied" }).waitFor();
@@ -303,7 +315,7 @@ test("protecting a victim asks every lender to verify identity", async (t) => {
   await submitAction(page);
   assert.match(await page.locator("#answer").innerText(), /identity theft/);
   assert.doesNotMatch(await page.locator("#flags").innerText(), /High severity/);
-  assert.doesNotMatch(await page.locator("#letter").innerText(), /by a program/);
+  assert.doesNotMatch(await unfold(page, "#letter-card"), /by a program/);
   await bolt.waitForMeasure(idNumber(5), "REVIEW");
 });
 

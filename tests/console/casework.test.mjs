@@ -13,6 +13,7 @@ import {
   startConsortium,
   subject,
   submitAction,
+  unfold,
 } from "./harness/index.mjs";
 
 const [acme, bolt] = await startConsortium({
@@ -166,7 +167,7 @@ test("both lenders find a dispute by its reference, and its answer waits until t
   await search(answerer, reference);
   const loan = (await text(answerer, "#readings a:has-text('case')")).match(/B-\d/)[0];
   await submitAction(opener, "REPAID");
-  assert.ok((await text(opener, "#letter")).includes(reference));
+  assert.ok((await unfold(opener, "#letter-card")).includes(reference));
   await search(opener, reference);
   assert.equal(await text(opener, "#readings a"), "Customer C-3");
 

@@ -19,6 +19,7 @@ import {
   startConsortium,
   submitAction,
   temporaryDirectory,
+  unfold,
 } from "./harness/index.mjs";
 
 // The demo has a counter that needs no database.
@@ -67,8 +68,8 @@ test("the case gives a check's counts, and the letter only its reason", async (t
   assert.deepEqual(await cells("Phone"), Array(4).fill("Fewer than three"));
   assert.match((await cells("Device")).join(), /^Fewer than three,3 people.*,5 people.*,8 people\s+at 4 lenders; 3 defaulted$/s);
   assert.equal(await page.locator("#attributes dd", { hasText: "Unknown" }).count(), 3);
-  assert.match(await text(page, "#letter"), /The device in your application has also been used/);
-  assert.doesNotMatch(await text(page, "#letter"), /\d (other )?people|default/);
+  assert.match(await unfold(page, "#letter-card"), /The device in your application has also been used/);
+  assert.doesNotMatch(await unfold(page, "#letter-card"), /\d (other )?people|default/);
   await checkAllWidths(page);
   await chooseLanguage(page, "zh");
   await page.reload();
@@ -162,6 +163,25 @@ test("a victim is protected, and their applications are disputed without a count
   assert.match(await text(page, "#flash"), /Records disputed: 4\./);
 });
 
+test("two lenders' answers to that dispute are one item to tell", async (t) => {
+  const page = await enter(t, "li.na");
+  const items = page.locator("[data-kind=tell]");
+  await page.goto("/work?kind=tell");
+  const before = await items.count();
+  for (const [answerer, outcome] of [[await enter(t, "zhao.min"), "UPHELD"], [page, "REJECTED"]]) {
+    await answerer.goto("/work?kind=disputes");
+    await follow(answerer.locator("table.queue tr", { hasText: "An application or loan" }).getByRole("link"));
+    await submitAction(answerer, outcome);
+  }
+  await page.goto("/work?kind=tell");
+  assert.equal(await items.count(), before + 1);
+  await follow(items.filter({ hasText: "different results" }).getByRole("link"));
+  assert.equal((await text(page, "#decision")).match(/Dispute closed/g).length, 2);
+  await submitAction(page);
+  await page.goto("/work?kind=tell");
+  assert.equal(await items.count(), before);
+});
+
 test("the person report refers to the operator, with the pseudonyms", async (t) => {
   const page = await enter(t, "li.na");
   await search(page, ring.search);
@@ -225,7 +245,7 @@ test("an outage is attributed to the counter, and shows no counts", async (t) =>
   const page = await signIn(t, await acme.startConsole(), await acme.createToken("li"));
   await search(page, idNumber(1));
   assert.match(await text(page, "#answer .warning"), /The counter is unavailable/);
-  assert.match(await text(page, "#letter-card"), /Do not send this letter/);
+  assert.match(await unfold(page, "#letter-card"), /Do not send this letter/);
   await checkAllWidths(page);
   assert.match(await personReport(page), /The counter is unavailable/);
   await open(page, "Dispute applications and loans");

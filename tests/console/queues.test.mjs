@@ -40,7 +40,7 @@ await eventually("all measures are in force", async () => {
   return items.length === queued.length && items.every((item) => item.effective === item.measure);
 });
 
-const rows = (page) => page.locator("table.queue tbody th").allInnerTexts();
+const rows = (page) => page.locator("table.queue tbody th a").allInnerTexts();
 const action = (page, name) => page.locator(`a[href*="/action/${name}?"]`);
 /** The number of the customer whom the page is about. */
 const customer = async (page) => Number((await page.locator("#answer .subject").innerText()).match(/C-(\d+)/)[1]);

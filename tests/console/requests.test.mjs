@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ALL_ROLES, checkAllWidths, eventually, follow, idNumber, search, signIn, startConsortium, subject, submitAction } from "./harness/index.mjs";
+import { ALL_ROLES, checkAllWidths, eventually, follow, idNumber, search, signIn, startConsortium, subject, submitAction, unfold } from "./harness/index.mjs";
 
 const members = [{ id: "acme", config: '[local]\nstrict_four_eyes = true\n[brake]\ncustomers = 1\nwithin = "1h"' }, { id: "bolt" }];
 const [acme, bolt] = await startConsortium({ members });
@@ -33,7 +33,7 @@ test("a clerk sees their dispute wait, also in the letter, and then sees its rej
   await page.reload();
   assert.match(await text(page, ".notice.waiting"), /Open a dispute\. Requested by li/);
   assert.match(await text(page, "#flags"), /Awaits a second person/);
-  assert.match(await text(page, "#letter"), /we received a dispute of .*L-1.*no effect yet/);
+  assert.match(await unfold(page, "#letter-card"), /we received a dispute of .*L-1.*no effect yet/);
   assert.doesNotMatch(await text(page), /Repaying|How to dispute/);
   assert.equal(await link(page, "dispute").or(link(page, "approval")).count(), 0);
   await checkAllWidths(page);
@@ -140,5 +140,18 @@ test("an old loan, a flag without points and past arrears can be disputed", asyn
   assert.equal(await link(page, "dispute").count(), 2);
   await follow(page.locator("#past-arrears a"));
   await submitAction(page, "NOT_MINE");
-  assert.match(await text(page, "#letter"), /dispute of the report by acme on REPAID/);
+  assert.match(await unfold(page, "#letter-card"), /dispute of the report by acme on REPAID/);
+});
+
+test("a dispute whose opening and answer were approved is one result to tell, which opens the letter", async () => {
+  const untold = async () => (await acme.call("Casework/ListUntold", {}, wang)).results;
+  const before = (await untold()).length;
+  const flag = await acme.flag(idNumber(20), { severity: "CRITICAL", caseRef: "L-20" });
+  await acme.waitForMeasure(idNumber(20), "REDUCE_LIMIT");
+  for (const [method, request] of [["OpenDispute", { flag }], ["ResolveDispute", { flag, outcome: "OUTCOME_UPHELD" }]]) {
+    await assert.rejects(acme.call(`Platform/${method}`, request, li), /APPROVAL_PENDING/);
+    await acme.call("Approvals/Approve", { id: (await getCase(20, wang)).approvals[0].id, why: "Checked" }, wang);
+  }
+  assert.deepEqual((await untold()).slice(before).map((it) => it.dispute?.outcome), ["OUTCOME_UPHELD"]);
+  assert.match((await getCase(20, li)).notice.text.split("\n")[0], /L-20.*成立/);
 });

@@ -28,7 +28,7 @@ tests/console/screenshot.mjs --readme | --guide
   --lang en|zh     may be repeated (default: both)
   --width PIXELS   may be repeated (default: ${WIDTHS.join(" and ")})
   --readme         redraw docs/images/console.png and console.zh.png
-  --guide          redraw the staff guide's pictures
+  --guide          redraw the guides' pictures
 
 Without PATH or --search, it shows every page in the navigation.`;
 
@@ -84,29 +84,36 @@ async function drawReadme(page, language, report) {
 
 async function drawGuide(page, language, report) {
   const draw = async (name, selector) => {
-    const file = `staff-${name}.${language}.png`;
+    const file = `${name}.${language}.png`;
     const path = fileURLToPath(new URL(`../../docs/images/${file}`, import.meta.url));
     await page.locator(selector).screenshot({ path, caret: "initial" });
     console.log(path);
   };
   await page.setViewportSize({ width: WIDTHS[0], height: 1000 });
   await page.goto("/");
-  await draw("work", "#work");
+  await draw("staff-work", "#work");
+  if (language === "en") {
+    await page.goto("/reports/results");
+    await page.locator("#why").fill("Annual review");
+    await follow(page.locator("main button.primary"));
+    await draw("results", ".findings");
+  }
   await page.setViewportSize({ width: 720, height: 1000 });
   await search(page, report.examples[0].search);
-  await draw("answer", "#answer");
+  await draw("staff-answer", "#answer");
+  await draw("staff-timeline", "#timeline");
   await follow(page.locator('a[href$="/fraud"]'));
   await page.locator("[name=severity]").selectOption("HIGH");
   await page.locator("[name=confidence]").fill("90");
   await page.locator("[name=applied_measure]").selectOption("FREEZE");
   await page.locator("[name=case_ref]").fill("A-2041");
   await follow(page.locator("#show-preview"));
-  await draw("preview", "#entry");
+  await draw("staff-preview", "#entry");
   await page.goto("/work?kind=disputes");
   await follow(page.locator("table.queue tbody a").first());
-  await draw("dispute", "#decision .facts");
+  await draw("staff-dispute", "#decision .facts");
   await search(page, report.examples.at(-1).search);
-  await draw("check", "#check");
+  await draw("staff-check", "#check");
 }
 
 const browser = await launch();

@@ -14,7 +14,7 @@ const person = (name, roles) => acme.createToken(name, roles, ["--person", name]
 const [li, wang, zhou] = [await person("li", ALL_ROLES), await person("wang", ALL_ROLES), await person("zhou", ["flag"])];
 
 const rows = (page) => page.locator("table.work tbody tr");
-const row = (page, n) => rows(page).filter({ has: page.locator("th", { hasText: new RegExp(`C-${n}$`) }) });
+const row = (page, n) => rows(page).filter({ has: page.locator("th", { hasText: new RegExp(`C-${n}(?!\\d)`) }) });
 const flash = (page) => page.locator("#flash").innerText();
 const request = (method, body, token) => assert.rejects(acme.call(method, body, token), /APPROVAL_PENDING/);
 

@@ -114,6 +114,9 @@ document.addEventListener("submit", (event) => {
   event.submitter?.classList.add("busy");
 });
 
+// Older browsers cannot unfold the letter with the print styles alone.
+addEventListener("beforeprint", () => document.getElementById("letter-card")?.setAttribute("open", ""));
+
 addEventListener("pageshow", () => {
   for (const form of document.forms) form.ariaBusy = null;
   for (const button of document.querySelectorAll(".busy")) button.classList.remove("busy");

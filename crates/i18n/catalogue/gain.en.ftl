@@ -17,7 +17,6 @@ gain_labelled = { $label }: { $value }
 gain_share = { $count } of { $of }, { $percent }% ({ $low }–{ $high }%)
 gain_few_events = { $value } †
 gain_no_cases = no cases
-gain_not_measurable = not measurable
 gain_note_terms = Acting alone means the same policy with only the lender's own evidence. A warning is REVIEW (ask for proof) or a more severe measure. A borrower is troubled by any warning, and questioned at REVIEW.
 gain_note_shares = Brackets give 95% confidence intervals. The last column counts cases that occur with sharing and not alone, so it can exceed the difference.
 gain_note_few_events = † marks a figure that rests on fewer than { $events } events.

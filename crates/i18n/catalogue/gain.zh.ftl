@@ -17,7 +17,6 @@ gain_labelled = { $label }：{ $value }
 gain_share = { $count } / { $of }，{ $percent }%（{ $low }–{ $high }%）
 gain_few_events = { $value } †
 gain_no_cases = 无样本
-gain_not_measurable = 无法衡量
 gain_note_terms = “单独行动”指规则相同，但只使用本机构自己的记录。“预警”指要求补充证明或更严格的措施。借款人遇到任何预警即为“受影响”。
 gain_note_shares = 括号内为 95% 置信区间。最后一列统计共享时出现、单独行动时不出现的情形，因此可能大于前两列之差。
 gain_note_few_events = † 表示该数值依据的事件少于 { $events } 个。

@@ -178,8 +178,12 @@ impl From<ComparedCounts> for ComparedCountsJson {
 impl ComparedCounts {
     /// A row for [`Table::paired`].
     pub fn row(self, figure: Figure) -> Row {
+        (figure.label(), self.cells())
+    }
+
+    pub(crate) fn cells(self) -> Vec<Message> {
         let counts = [self.alone, self.sharing, self.only_sharing];
-        (figure.label(), counts.map(|count| Share { count, of: self.of }.cell()).into())
+        counts.map(|count| Share { count, of: self.of }.cell()).into()
     }
 }
 

@@ -68,7 +68,6 @@ impl LoanGain {
     /// The rows for [`Table::paired`](crate::gain::Table::paired).
     pub fn rows(&self) -> Vec<Row> {
         vec![
-            (Figure::LossPrevented.label(), vec![msg!(gain_not_measurable); 3]),
             self.bad_warned.row(Figure::BadWarned),
             self.good_troubled.row(Figure::GoodTroubled),
             self.good_questioned.row(Figure::GoodQuestioned),

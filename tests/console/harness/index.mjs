@@ -3,5 +3,5 @@
 export { LANGUAGES, WIDTHS, chooseLanguage, follow, navigating, navigationPaths, search } from "./chromium.mjs";
 export { ALL_ROLES, idNumber, startConsortium, subject } from "./consortium.mjs";
 export { request, startSession } from "./http.mjs";
-export { checkAccessibility, checkAllWidths, openPage, signIn, submitAction } from "./pages.mjs";
+export { checkAccessibility, checkAllWidths, openPage, signIn, submitAction, unfold } from "./pages.mjs";
 export { Server, eventually, interlock, reserveAddress, temporaryDirectory, tryInterlock } from "./process.mjs";

@@ -39,6 +39,13 @@ export async function submitAction(page, choice, why = "Checked the documents") 
   return follow(page.locator("#decision button").first());
 }
 
+/** Opens a folded card as a reader would, and returns its text. */
+export async function unfold(page, selector) {
+  const card = page.locator(selector);
+  if ((await card.getAttribute("open")) === null) await card.locator("summary").click();
+  return card.innerText();
+}
+
 /** Fails on a serious or critical finding of axe-core, or if the page scrolls horizontally. */
 export async function checkAccessibility(page) {
   const serious = (await accessibilityFindings(page)).filter(({ impact }) => ["serious", "critical"].includes(impact));

@@ -49,6 +49,42 @@ pub(super) const PERMITTED: &[Permitted] = &[
         today: "*如无新的报送记录*在变更前仍然有效*",
         extent: Extent::Value,
     },
+    Permitted {
+        corrects: "A letter gave the result of a dispute near its end.",
+        run: "*",
+        call: "*",
+        path: "/body*/text",
+        released: "*What applies* dispute of *",
+        today: "* dispute of *What applies*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "A Chinese letter gave the result of a dispute near its end.",
+        run: "*",
+        call: "*",
+        path: "/body*/text",
+        released: "*借款服务状态*异议*",
+        today: "*异议*借款服务状态*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "The approval of a dispute was listed as a result to tell the borrower.",
+        run: "*",
+        call: "* ListUntold *",
+        path: "/body/results*",
+        released: r#"*"APPROVAL_GRANTED"*"requested":"DISPUTE"*"#,
+        today: "(nothing)",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "The decision on an answer was listed beside the result of its dispute.",
+        run: "*",
+        call: "* ListUntold *",
+        path: "/body/results*",
+        released: r#"*"requested":"RESOLVE"*"#,
+        today: "(nothing)",
+        extent: Extent::Value,
+    },
 ];
 
 /// A permitted difference. All five patterns must match in full; `*` matches any text.

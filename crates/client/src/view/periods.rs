@@ -23,6 +23,11 @@ impl CureTimes {
             flags.into_iter().filter_map(|it| time(it.cured_at).map(|at| (hex(&it.statement), at)));
         Self(cured.collect())
     }
+
+    /// When a flag was first cured, if it was.
+    pub fn of(&self, flag: &FlagView) -> Option<Time> {
+        self.0.get(&flag.statement).copied()
+    }
 }
 
 /// Groups items into periods: runs of ended flags of one case, with the same severity, standing and cure.

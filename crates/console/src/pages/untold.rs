@@ -1,7 +1,7 @@
 //! A result that the borrower has not been told, as the work list and its form describe it.
 
 use interlock_client::view::time;
-use interlock_client::{Time, v1};
+use interlock_client::{Client, Error, Time, v1};
 use interlock_i18n::{Message, msg};
 use interlock_report::history::Dispute;
 use interlock_report::person::NO_REASON;
@@ -18,8 +18,55 @@ pub(super) struct Untold {
     pub details: Vec<Message>,
 }
 
+/// The results of one dispute or request. Each lender answers a dispute of applications and loans separately.
+pub(super) struct ResultGroup {
+    /// Its id stands for the group, so that an answer that arrives later is not marked as told.
+    pub latest: v1::UntoldResult,
+    pub earlier: Vec<v1::UntoldResult>,
+}
+
+impl ResultGroup {
+    pub(super) fn all(results: &[v1::UntoldResult]) -> impl Iterator<Item = Self> {
+        let latest = results.iter().filter(|it| !results.iter().any(|other| precedes(it, other)));
+        latest.map(|it| Self::ending_with(it, results))
+    }
+
+    /// `None` if the result is no longer listed.
+    pub(super) async fn find(client: &Client, id: u64) -> Result<Option<Self>, Error> {
+        let results = client.call(&v1::ListUntoldRequest {}).await?.results;
+        Ok(results.iter().find(|it| it.id == id).map(|it| Self::ending_with(it, &results)))
+    }
+
+    fn ending_with(latest: &v1::UntoldResult, results: &[v1::UntoldResult]) -> Self {
+        let earlier = results.iter().filter(|it| precedes(it, latest)).cloned().collect();
+        Self { latest: latest.clone(), earlier }
+    }
+}
+
+/// Whether both answer the same dispute of applications and loans, in this order.
+fn precedes(first: &v1::UntoldResult, second: &v1::UntoldResult) -> bool {
+    let (Some(a), Some(b)) = (&first.dispute, &second.dispute) else { return false };
+    a.flag.is_empty()
+        && b.flag.is_empty()
+        && (&a.subject, a.since) == (&b.subject, b.since)
+        && (time(a.closed_at), first.id) < (time(b.closed_at), second.id)
+}
+
 impl Untold {
-    pub(super) fn new(staff: &Staff, untold: &v1::UntoldResult) -> Self {
+    pub(super) fn new(staff: &Staff, group: &ResultGroup) -> Self {
+        let mut untold = Self::single(staff, &group.latest);
+        for earlier in &group.earlier {
+            let earlier = Self::single(staff, earlier);
+            if earlier.result != untold.result {
+                untold.result = msg!(ui_untold_mixed);
+            }
+            untold.facts.extend(earlier.facts);
+            untold.details = vec![msg!(ui_untold_results, count = group.earlier.len() + 1)];
+        }
+        untold
+    }
+
+    fn single(staff: &Staff, untold: &v1::UntoldResult) -> Self {
         let (result, at, mut facts) = if let Some(dispute) = &untold.dispute {
             let view = Dispute::from(dispute.clone());
             let lender =

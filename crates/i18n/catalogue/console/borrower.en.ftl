@@ -162,10 +162,14 @@ ui_person_report_open = Open the report
 
 ## Timeline and history
 
-ui_timeline = The consortium's decision, past and planned
+ui_timeline = Timeline
+ui_timeline_flag = Flag
+ui_timeline_dispute = Dispute
+ui_timeline_relief = Repaid, resolved or withdrawn
+ui_timeline_dates = Dates and explanation
 ui_timeline_now = Now
 ui_timeline_planned = planned
-ui_timeline_hint = Dots show flags. Paler measures are planned, unless something new is reported. What we enforce can be milder, for example until it is approved.
+ui_timeline_hint = A blue bar shows how long a flag was active. Measures after “Now” are planned, unless something new is reported. The past and the future have different scales. What we enforce can be milder, for example until it is approved.
 ui_history = History
 ui_history_none = Nothing has happened yet.
 ui_history_older = Earlier events ({ $count })

@@ -162,10 +162,14 @@ ui_person_report_open = 打开报告
 
 ## Timeline and history
 
-ui_timeline = 联盟决定的时间线
+ui_timeline = 时间线
+ui_timeline_flag = 标记
+ui_timeline_dispute = 异议
+ui_timeline_relief = 已还款、已解决或已撤回
+ui_timeline_dates = 日期与说明
 ui_timeline_now = 现在
 ui_timeline_planned = 预计
-ui_timeline_hint = 圆点为标记。浅色部分为预计措施，如有新情况会随之变化。本机构执行的措施可能较轻，例如尚待人工确认时。
+ui_timeline_hint = 蓝色横条表示标记的有效期间。“现在”之后为预计措施，如有新情况会随之变化。过去和未来的时间比例不同。本机构执行的措施可能较轻，例如尚待人工确认时。
 ui_history = 全部记录
 ui_history_none = 暂无记录。
 ui_history_older = 更早的记录（{ $count }）

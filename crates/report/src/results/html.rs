@@ -6,9 +6,10 @@ use interlock_client::view::Term;
 use interlock_client::{Language, Measure, Time};
 use interlock_i18n::{Message, msg};
 
+use super::summary::Summary;
 use super::{LoanTotal, Performance, ResultsReport};
 use crate::document::date;
-use crate::gain::{ComparedCounts, Figure, Report, Row, Table, grouped, marked};
+use crate::gain::{Figure, Report, Row, Table, grouped, marked};
 use crate::loan_gain::is_warning;
 use crate::{ComparedMeasures, page};
 
@@ -18,12 +19,18 @@ type Section = (Message, Vec<(Message, Performance)>);
 impl ResultsReport {
     /// A self-contained, printable HTML document.
     pub fn html(&self, language: Language) -> String {
-        page(language, &msg!(results_title).text(language), &self.body(language))
+        let body = [self.summary_html(language), self.details_html(language)].concat();
+        page(language, &msg!(results_title).text(language), &body)
     }
 
-    /// The same as a fragment, without a title or styles.
-    pub fn body(&self, language: Language) -> String {
-        self.report().body(language, &"")
+    /// The warnings, the chart and the main findings, as a fragment without a title or styles.
+    pub fn summary_html(&self, language: Language) -> String {
+        Summary { results: self, language, warnings: self.report().warnings }.to_string()
+    }
+
+    /// The tables and assumptions that follow the summary, as such a fragment.
+    pub fn details_html(&self, language: Language) -> String {
+        Report { warnings: Vec::new(), ..self.report() }.body(language, &"")
     }
 
     pub(super) fn report(&self) -> Report {
@@ -36,9 +43,9 @@ impl ResultsReport {
                 (msg!(results_bad_loan), msg!(results_bad_loan_means, window, bad)),
             ],
             warnings: self.warnings(),
-            answer: self.answer(),
+            answer: Vec::new(),
             comparison: self.comparison(),
-            details: self.details(),
+            details: self.recent().into_iter().chain(self.details()).collect(),
             assumptions: vec![
                 msg!(gain_note_refused),
                 msg!(results_note_selection),
@@ -55,7 +62,7 @@ impl ResultsReport {
         report.with_source(&self.source)
     }
 
-    fn period(&self, from: Time) -> Message {
+    pub(super) fn period(&self, from: Time) -> Message {
         if from >= self.to {
             return msg!(results_no_data);
         }
@@ -76,30 +83,35 @@ impl ResultsReport {
         warnings.into_iter().flatten().collect()
     }
 
-    fn answer(&self) -> Vec<Message> {
-        let ComparedCounts { of, only_sharing, .. } = self.applications_warned;
-        let applications = (of > 0).then(|| {
-            msg!(results_answer_applications, warned = grouped(only_sharing), all = grouped(of))
-        });
-        let loans = match self.gain.answer() {
-            Some(answer) => answer,
-            None if self.period_shortened => msg!(results_shortened_no_outcome),
-            None if self.loans(|_| true).count() > 0 => msg!(results_no_outcome),
-            None => msg!(results_no_loans),
-        };
-        applications.into_iter().chain([loans]).collect()
+    fn comparison(&self) -> Table {
+        let window = msg!(days, count = self.window_days);
+        // These borrowers are not called good, because they may have defaulted after the window.
+        let rows = vec![
+            self.gain.bad_warned.row(Figure::BadWarned),
+            (msg!(results_others_warned, window), self.gain.good_troubled.cells()),
+            (msg!(results_others_questioned, window), self.gain.good_questioned.cells()),
+        ];
+        Table { heading: msg!(results_matured), ..Table::paired(rows) }
     }
 
-    fn comparison(&self) -> Table {
+    /// Applications and wrongful measures, which cover a later period than the matured loans.
+    fn recent(&self) -> [Table; 2] {
         let wrongful = self.wrongful_measures;
         let counts = [wrongful.alone, wrongful.sharing, wrongful.only_sharing];
         let has_data = self.applications_from < self.to;
         let cell =
             |count| if has_data { marked(number(count), count) } else { msg!(results_no_data) };
-        let mut rows = self.gain.rows();
-        rows.insert(1, self.applications_warned.row(Figure::ApplicationsWarned));
-        rows.push((Figure::WrongfulMeasures.label(), counts.map(cell).into()));
-        Table::paired(rows)
+        let table = |heading, row| Table { heading, notes: Vec::new(), ..Table::paired(vec![row]) };
+        [
+            table(
+                msg!(results_applications_heading),
+                self.applications_warned.row(Figure::ApplicationsWarned),
+            ),
+            table(
+                msg!(results_customers),
+                (Figure::WrongfulMeasures.label(), counts.map(cell).into()),
+            ),
+        ]
     }
 
     fn details(&self) -> Vec<Table> {
@@ -120,9 +132,10 @@ impl ResultsReport {
             }),
             notes: vec![msg!(results_performance_note)],
         };
+        let window = msg!(days, count = self.window_days);
         let balances = Table {
             heading: msg!(results_balances),
-            titles: vec![msg!(results_good), msg!(results_bad), immature, unknown],
+            titles: vec![msg!(results_good, window), msg!(results_bad), immature, unknown],
             rows: rows(&sections, |it| it.totals().map(balance)),
             notes: vec![msg!(results_balances_note)],
         };
@@ -162,7 +175,7 @@ impl ResultsReport {
     }
 
     /// The sum of the loans whose checks match.
-    fn loans(&self, matches: fn(ComparedMeasures) -> bool) -> Performance {
+    pub(super) fn loans(&self, matches: fn(ComparedMeasures) -> bool) -> Performance {
         let mut sum = Performance::default();
         for row in self.measures.iter().filter(|it| matches(it.measures)) {
             sum += row.loans;

@@ -2,6 +2,7 @@
 
 mod html;
 mod performance;
+mod summary;
 #[cfg(test)]
 mod tests;
 

@@ -62,10 +62,10 @@ fn figures_and_balances_are_summed_over_pairs_of_measures() {
 
     let details = results.report().details;
     let rate = Share { count: 2, of: 10 }.cell().text(Language::English);
-    let warned = cells(&details[0], "Of these, warned of only with sharing");
+    let warned = cells(&details[2], "Of these, warned of only with sharing");
     assert_eq!(warned, [["21", rate.as_str(), "5", "6"]]);
-    assert_eq!(cells(&details[1], "Monitoring"), [["not reported", "100", "–", "–"]]);
-    let questioned = cells(&details[1], "Ask for proof");
+    assert_eq!(cells(&details[3], "Monitoring"), [["not reported", "100", "–", "–"]]);
+    let questioned = cells(&details[3], "Ask for proof");
     assert_eq!(questioned[0][1], "1,001 (2 of 10 loans)");
     assert_eq!(questioned[1][1], "0 (1 of 28 loans)");
 
@@ -78,11 +78,12 @@ fn figures_and_balances_are_summed_over_pairs_of_measures() {
 fn a_report_without_outcomes_says_why() {
     let immature = vec![row(Measure::None, Measure::None, [0, 0, 1, 0], "")];
     for (rows, advice, tables) in
-        [(Vec::new(), "with its grant date", 0), (immature, "outcome yet", 1)]
+        [(Vec::new(), "with its grant date", 2), (immature, "outcome yet", 3)]
     {
         let results = with_rows(rows).expect("a valid response");
         let page = results.html(Language::English);
         assert!(page.contains(advice) && !page.contains("<i>"), "{page}");
+        assert!(!page.contains("<svg"), "{page}");
         assert!(page.contains("2026-02-01 to 2026-03-31"), "{page}");
         assert_eq!((results.report().details.len(), results.report().warnings.len()), (tables, 0));
     }
@@ -100,7 +101,7 @@ fn everything_that_is_left_out_is_disclosed() {
     };
     let results = read(response, "04-01").expect("a valid response");
     assert_eq!(
-        cells(&results.report().comparison, "Wrongful measures"),
+        cells(&results.report().details[1], "Wrongful measures"),
         [["No data for this period"; 3]]
     );
     let page = results.html(Language::English);
@@ -129,5 +130,29 @@ fn missing_outcomes_cause_a_warning() {
         let results = with_rows(vec![row(Measure::None, Measure::None, loans, "")]);
         let page = results.expect("a valid response").html(Language::English);
         assert_eq!(page.contains("may be biased"), warns, "{loans:?}");
+    }
+}
+
+#[test]
+fn the_chart_has_only_matured_loans_and_nobody_is_said_to_have_paid_well() {
+    let measures = vec![
+        row(Measure::None, Measure::Review, [9, 6, 5, 1], ""),
+        row(Measure::None, Measure::Observe, [46, 4, 7, 0], ""),
+    ];
+    let response = v1::LenderResults { measures, window_days: 60, ..Default::default() };
+    let results = read(response, "02-01").expect("a valid response");
+    let summary = results.summary_html(Language::English);
+    for part in [
+        "warning only<small>6 of 15 loans</small></span><b>40%",
+        "No warning<small>4 of 50 loans</small></span><b>8.0%",
+        "own warning<small>no cases",
+        "9 of 55 loans that were not bad within 60 days",
+        "Gains on existing customers",
+    ] {
+        assert!(summary.contains(part), "{part}: {summary}");
+    }
+    let page = results.html(Language::English);
+    for part in ["paid well", "Good", "not measurable", "NaN"] {
+        assert!(!page.contains(part), "{part}: {page}");
     }
 }

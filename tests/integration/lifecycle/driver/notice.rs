@@ -25,7 +25,14 @@ impl Driver<'_> {
         let response = self.platform(lender).get_notice(request).await?.into_inner();
         let notice = response.borrower.unwrap_or_default();
         self.compare(Check::Notice, &who, &notice.measure(), &applied);
-        let is_free = response.text.lines().next().is_some_and(|it| it.contains("no restriction"));
+        let opening = response.text.lines().position(|it| !it.contains(" dispute")).unwrap_or(0);
+        if !self.cluster.target.is_release() {
+            let open = notice.disputes.iter().filter(|it| it.closed_at.is_none()).count();
+            let what = format!("the letter to {who} starts with the open disputes");
+            self.compare(Check::Notice, what, &(opening >= open), &true);
+        }
+        let is_free =
+            response.text.lines().nth(opening).is_some_and(|it| it.contains("no restriction"));
         let what = format!("{who} is told \"no restriction\"");
         // Every lender reports that it has locked a borrower in arrears.
         let has_locked = !self.cluster.target.is_c1959f6

@@ -12,7 +12,7 @@ use super::Task;
 use crate::pages::borrower::case::Case;
 use crate::pages::borrower::flags::own_case;
 use crate::pages::borrower::subject::masked;
-use crate::pages::untold::Untold;
+use crate::pages::untold::{ResultGroup, Untold};
 use crate::staff::Staff;
 use crate::words;
 
@@ -58,8 +58,7 @@ pub(super) async fn facts(
             Some([dispute(staff, &open.into()), origin].concat())
         }
         Task::Told(id) => {
-            let untold = staff.client.call(&v1::ListUntoldRequest {}).await?.results;
-            untold.iter().find(|it| it.id == *id).map(|it| Untold::new(staff, it).facts)
+            ResultGroup::find(&staff.client, *id).await?.map(|it| Untold::new(staff, &it).facts)
         }
         Task::Remedy(id) => {
             let open = staff.client.call(&v1::GetOverviewRequest {}).await?.wrongful;

@@ -10,6 +10,7 @@ use super::effect::{caveat, loan_caveat};
 use super::request::{Replaced, Request};
 use crate::effect::EffectSummary;
 use crate::layout::Tone;
+use crate::pages::untold::ResultGroup;
 use crate::staff::Staff;
 
 /// What holds after a write.
@@ -55,6 +56,12 @@ impl Request {
                 msg!(ui_done_recorded)
             }
             Self::Told(id) => {
+                let group = ResultGroup::find(client, id).await?;
+                for earlier in group.map(|it| it.earlier).unwrap_or_default() {
+                    let mark =
+                        v1::MarkToldRequest { id: earlier.id, by: by.clone(), why: why.clone() };
+                    client.call(&mark).await?;
+                }
                 client.call(&v1::MarkToldRequest { id, by, why }).await?;
                 msg!(ui_done_recorded)
             }

@@ -24,7 +24,7 @@ pub(crate) struct Answer<'a> {
     customers: Option<Message>,
     measure: Term<Measure>,
     meaning: Message,
-    check: Option<LastCheck>,
+    pub(super) check: Option<LastCheck>,
     since: Option<Time>,
     until: Option<(Message, Option<Message>)>,
     /// Each reason, and who reported it.

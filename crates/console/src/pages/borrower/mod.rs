@@ -1,10 +1,11 @@
-//! The Borrower page: the answer first, then the evidence, the letter and what staff can do.
+//! The Borrower page: the answer, the timeline and what staff can do, and then the evidence and the letter.
 
 pub(crate) mod answer;
 pub(crate) mod case;
 mod check;
 pub(crate) mod flags;
 mod history;
+mod lanes;
 mod readings;
 pub(crate) mod search;
 pub(crate) mod subject;
@@ -24,6 +25,7 @@ use serde::Deserialize;
 
 use self::answer::Answer;
 use self::case::Case;
+use self::check::LastCheck;
 use self::flags::Flags;
 use self::history::History;
 use self::search::SearchForm;
@@ -58,6 +60,7 @@ struct BorrowerPage<'a> {
     case: &'a Case,
     search: SearchForm<'a>,
     answer: Answer<'a>,
+    check: Option<LastCheck>,
     /// What waits for somebody's decision, with the path to it if the reader may decide.
     waiting: Vec<(Message, Option<String>)>,
     /// The reader's requests that did not take effect.
@@ -70,6 +73,8 @@ struct BorrowerPage<'a> {
     tasks: Vec<(&'static str, String)>,
     subject: &'a Subject,
     letter: Language,
+    /// Whether the reader has just changed the letter's language.
+    is_letter_open: bool,
     explanation: Explanation,
 }
 
@@ -80,6 +85,7 @@ async fn show(
 ) -> Page {
     staff.require(Section::Borrower.roles())?;
     let (subject, path) = (Subject::find(&staff, &handle)?, subject::path(&handle));
+    let is_letter_open = options.letter.is_some();
     let letter = options.letter.and_then(|code| code.parse().ok()).unwrap_or(staff.locale.language);
     let case = Case::get(&staff, &subject, letter).await?;
     // In a cluster, the case may come from another node or moment than the banner.
@@ -92,21 +98,26 @@ async fn show(
     }
     let mut search = SearchForm::new(&staff);
     search.autofocus = false;
+    let mut answer = Answer::new(&staff, &subject, &case);
+    // On this page, the timeline comes between the answer and the check.
+    let check = answer.check.take();
     let page = BorrowerPage {
         staff: &staff,
         path: &path,
         case: &case,
         search,
-        answer: Answer::new(&staff, &subject, &case),
+        answer,
+        check,
         waiting: waiting(&staff, &case, &path),
         unapproved: case.unapproved_requests.iter().map(|it| unapproved(&staff, it)).collect(),
         flags: Flags::new(&staff, &case, Some(&path)),
         past_arrears: Flags::past(&staff, &case, &path),
-        timeline: Timeline::new(&staff, &case),
+        timeline: Timeline::new(&case),
         history: History::new(&staff, &case),
         tasks: tasks(&staff, &subject, &case, &path),
         subject: &subject,
         letter,
+        is_letter_open,
         explanation: calculation(&staff, &case),
     };
     // The title has no label, because browsers keep titles in their history.

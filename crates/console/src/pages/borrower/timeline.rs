@@ -1,34 +1,37 @@
-//! The picture of past and planned measures. Positions are percentages, so text keeps its size at any width.
+//! The picture of flags and measures over time. Positions are percentages, so text keeps its size at any width.
+
+use std::collections::BTreeSet;
 
 use askama::Template;
-use interlock_client::view::{ActKind, Term, group_periods};
+use interlock_client::view::{ActKind, Term};
 use interlock_client::{Measure, Time};
 use interlock_i18n::{Message, msg};
 use interlock_record::Span;
 
 use super::case::Case;
+use super::lanes::LenderLane;
 use crate::filters;
-use crate::staff::Staff;
 use crate::words;
 
 /// The most changes that are listed on each side of the present.
 const MAX_STEPS: usize = 4;
-/// The shortest period that the picture covers.
-const MIN_PERIOD: Span = Span::from_days(7);
+/// The shortest period that the picture covers on each side of the present.
+const MIN_PERIOD: Span = Span::from_days(1);
+/// Where the present is. Each side has its own scale, so that months of plans do not squeeze days of flags.
+/// `borrower.css` starts the lanes' captions here.
+const NOW_X: f64 = 60.0;
 /// Bars are at least this wide, so that a measure of minutes is visible beside one of months.
 const MIN_WIDTH: f64 = 0.6;
 /// The width of a letter at the narrowest layout that has labels. A Chinese character counts as two.
-const LETTER_WIDTH: f64 = 1.15;
+const LETTER_WIDTH: f64 = 1.25;
 
 #[derive(Template)]
 #[template(path = "borrower/timeline.html")]
 pub(super) struct Timeline {
-    from: Time,
-    to: Time,
-    now: f64,
+    axis: Axis,
+    lenders: Vec<LenderLane>,
+    /// The consortium's decision, and then each lasting manual action.
     lanes: Vec<(Message, Vec<Bar>)>,
-    /// When each flag was reported. A period of repeated flags has one mark.
-    flags: Vec<(f64, String)>,
     steps: Vec<Step>,
 }
 
@@ -56,8 +59,8 @@ struct Axis {
 }
 
 impl Timeline {
-    /// `None` if the person never had a measure.
-    pub(super) fn new(staff: &Staff, case: &Case) -> Option<Self> {
+    /// `None` if the person never had a flag or a measure.
+    pub(super) fn new(case: &Case) -> Option<Self> {
         let now = case.account.at?;
         let changes = case.account.transitions.iter().filter_map(|it| Some((it.at?, it.to)));
         let changes: Vec<(Time, Term<Measure>)> = changes.collect();
@@ -69,6 +72,8 @@ impl Timeline {
             is_lasting.then_some((action, action.at?, action.until?))
         });
         let starts = shown.iter().map(|(at, _)| *at).chain(manual.clone().map(|(_, at, _)| at));
+        let lenders = LenderLane::all(case, now);
+        let starts = starts.chain(lenders.iter().filter_map(LenderLane::start));
         let axis = Axis::new(starts.clone().min()?, starts.max()?, now);
 
         let ends = changes.iter().skip(1).map(|(at, _)| *at).chain([Time::MAX]);
@@ -82,21 +87,18 @@ impl Timeline {
                 axis.bars(at, until, action.measure),
             )
         }));
-        let flags = group_periods(&case.flags, &case.details.cures, |it| &it.flag);
-        let flags = flags.into_iter().filter_map(|period| {
-            let it = period.into_iter().find(|it| it.flag.time >= Some(axis.from))?;
-            let at = it.flag.time?;
-            let reason = msg!(report_reason, reason = it.flag.reason).text(staff.locale.language);
-            Some((axis.x(at), format!("{} · {} · {reason}", staff.locale.date(at), it.issuer_name)))
-        });
         let steps = (first..).zip(shown).map(|(index, &(at, measure))| Step {
             at,
             measure,
             is_planned: index >= past,
             is_current: index + 1 == past,
         });
-        let (flags, steps) = (flags.collect(), steps.collect());
-        Some(Self { from: axis.from, to: axis.to, now: axis.x(now), lanes, flags, steps })
+        Some(Self { axis, lenders, lanes, steps: steps.collect() })
+    }
+
+    /// The measures for the legend, since short bars have no label.
+    fn measures(&self) -> BTreeSet<Term<Measure>> {
+        self.lanes.iter().flat_map(|(_, bars)| bars).map(|bar| bar.measure).collect()
     }
 }
 
@@ -115,17 +117,26 @@ impl Bar {
 
 impl Axis {
     fn new(first: Time, last: Time, now: Time) -> Self {
-        let (first, last) = (first.min(now), last.max(now));
-        let margin = last.since(first).max(MIN_PERIOD).micros() / 12;
-        let margin = Span::from_micros(margin).unwrap_or(MIN_PERIOD);
-        Self { from: first.minus(margin), to: last.plus(margin), now }
+        let first = first.min(now.minus(MIN_PERIOD));
+        let last = last.max(now.plus(MIN_PERIOD));
+        let margin = |side: Span| Span::from_micros(side.micros() / 12).unwrap_or(MIN_PERIOD);
+        Self {
+            from: first.minus(margin(now.since(first))),
+            to: last.plus(margin(last.since(now))),
+            now,
+        }
     }
 
     #[allow(clippy::cast_precision_loss, reason = "the result has two decimals")]
     fn x(&self, at: Time) -> f64 {
-        let offset = at.clamp(self.from, self.to).micros() - self.from.micros();
-        let length = self.to.micros() - self.from.micros();
-        (offset as f64 / length as f64 * 10_000.0).round() / 100.0
+        let offset = at.clamp(self.from, self.to).micros() - self.now.micros();
+        let (length, width) = if at < self.now {
+            (self.now.since(self.from), NOW_X)
+        } else {
+            (self.to.since(self.now), 100.0 - NOW_X)
+        };
+        let share = offset as f64 / length.micros() as f64;
+        (share.mul_add(width, NOW_X) * 100.0).round() / 100.0
     }
 
     /// The past and the planned part of a period, as far as they are in the picture.
@@ -158,8 +169,8 @@ mod tests {
             let bars = axis.bars(from, to, Measure::Lock.into());
             bars.iter().map(|it| (it.x.round(), it.width.round(), it.is_planned)).collect()
         };
-        assert_eq!(bars(day(0), Time::MAX), [(0.0, 50.0, false), (50.0, 50.0, true)]);
+        assert_eq!(bars(day(0), Time::MAX), [(0.0, 60.0, false), (60.0, 40.0, true)]);
         assert_eq!(bars(day(0), day(10)), []);
-        assert_eq!(bars(day(160), day(160).plus(Span::from_secs(1))), [(50.0, 1.0, true)]);
+        assert_eq!(bars(day(160), day(160).plus(Span::from_secs(1))), [(60.0, 1.0, true)]);
     }
 }

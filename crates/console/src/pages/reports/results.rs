@@ -24,8 +24,8 @@ pub(super) const PATH: &str = "/reports/results";
 struct ResultsPage {
     form: ResultsForm,
     problem: Option<Message>,
-    /// The report as HTML.
-    report: Option<String>,
+    /// The summary and the details, as HTML.
+    report: Option<(String, String)>,
 }
 
 #[derive(Default, Deserialize)]
@@ -49,7 +49,8 @@ pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Pag
     let fetched = form.fetch(&staff).await;
     match fetched {
         Ok(results) => {
-            let report = Some(results.body(staff.locale.language));
+            let language = staff.locale.language;
+            let report = Some((results.summary_html(language), results.details_html(language)));
             Ok(ResultsPage { form, problem: None, report }.respond(staff))
         }
         Err(Failure::Page(problem)) => Err(problem),

@@ -14,9 +14,8 @@ use super::{Kind, Position, Stage};
 use crate::layout::Section;
 use crate::pages::action::{self, Task};
 use crate::pages::borrower::subject::{Subject, by_tag, masked};
-use crate::pages::untold::Untold;
+use crate::pages::untold::{ResultGroup, Untold};
 use crate::staff::Staff;
-use crate::words;
 
 /// The requests that can be routine, if their effect is mild.
 const ROUTINE_ACTS: [&str; 5] =
@@ -112,10 +111,6 @@ impl WorkItem {
             (!view.case_ref.is_empty())
                 .then(|| msg!(report_case_note, case = masked(&view.case_ref))),
             view.ground.map(|ground| msg!(report_ground, ground)),
-            words::record_note(&open.disputed),
-            (!open.forwarder_name.is_empty()).then(|| {
-                msg!(ui_import_pair, name = msg!(ui_dispute_forwarder), value = open.forwarder_name)
-            }),
         ];
         let may_answer = view.own && staff.may(&[Role::Dispute]);
         let uphold = Action::ResolveDispute(v1::ResolveDisputeRequest {
@@ -187,9 +182,11 @@ impl WorkItem {
             since: time(decided.at),
             ..Self::of_request(staff, &decided.request.unwrap_or_default())
         };
+        // The reader knows their own reason, which is the last detail.
+        item.details.pop();
         // The audit log names only a request's first borrower, so the request's number is the label.
         if let Some(subject) = &item.subject {
-            item.details[0] = msg!(ui_work_includes, subject = subject.label);
+            item.details.push(msg!(ui_work_includes, subject = subject.label));
         }
         if imports
             .iter()
@@ -216,10 +213,11 @@ impl WorkItem {
         }
     }
 
-    pub(super) fn untold(staff: &Staff, untold: &v1::UntoldResult) -> Self {
+    pub(super) fn untold(staff: &Staff, group: &ResultGroup) -> Self {
+        let untold = &group.latest;
         let subject =
             Subject::of_tag(staff, &untold.subject, &untold.customers, &msg!(ui_purpose_told));
-        let Untold { result, at, details, .. } = Untold::new(staff, untold);
+        let Untold { result, at, details, .. } = Untold::new(staff, group);
         Self {
             details,
             since: at,
@@ -260,7 +258,6 @@ impl WorkItem {
         let subject =
             approval.borrower.clone().map(|it| Subject::listed(staff, it, customers, &purpose));
         let details = [
-            subject.is_some().then(|| msg!(ui_work_request, id = approval.id)),
             approval.change.as_ref().and_then(|it| action::change::summary(staff, it)),
             Some(quote(&approval.requested_by, &approval.why)),
         ];

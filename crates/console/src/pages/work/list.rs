@@ -14,6 +14,7 @@ use super::item::WorkItem;
 use super::rank::Urgency;
 use super::{CASE_ROLES, Kind, PAGE_SIZE, Position, Stage, Whose};
 use crate::layout::Section;
+use crate::pages::untold::ResultGroup;
 use crate::problem::Problem;
 use crate::staff::Staff;
 
@@ -117,7 +118,7 @@ impl ListReader<'_> {
         }));
         items.extend(own.decided.into_iter().map(|it| WorkItem::decided(staff, it, &imports)));
         items.extend(overview.wrongful.iter().map(|it| WorkItem::remedy(staff, it)));
-        items.extend(untold.results.iter().map(|it| WorkItem::untold(staff, it)));
+        items.extend(ResultGroup::all(&untold.results).map(|it| WorkItem::untold(staff, &it)));
         let more_remedies =
             overview.counting || overview.wrongful_count > overview.wrongful.len() as u64;
         let incomplete = [

@@ -63,6 +63,16 @@ impl Row {
         self.item.task.as_ref().map(Task::key).unwrap_or_default()
     }
 
+    /// The kind, with a request's number unless that is the row's label.
+    fn kind(&self) -> Message {
+        let id = self.item.request;
+        if self.item.kind == Kind::Approvals && self.item.label() != msg!(ui_work_request, id) {
+            msg!(ui_work_numbered_request, id)
+        } else {
+            msg!(ui_work_kind, kind = self.item.kind.code())
+        }
+    }
+
     fn details(&self) -> Option<Message> {
         Message::list(self.item.details.clone(), Message::verbatim(" · "))
     }

@@ -73,9 +73,7 @@ impl Summary for Untold {
             match entry.act.as_str() {
                 BORROWER_TOLD => _ = self.told.insert(id(subject, &entry.detail), at),
                 "DISPUTE" => _ = self.cases.insert(entry.number, (subject, Kind::Dispute)),
-                // No borrower has asked for these, and a fraud suspect must not be warned.
-                _ if matches!(entry.requested.as_str(), "FLAG_RAISED" | "RECEIPT") => {}
-                act if DECIDED.contains(&act) => {
+                act if DECIDED.contains(&act) && concerns_borrower(&entry) => {
                     self.cases.insert(entry.number, (subject, Kind::Approval));
                 }
                 _ => {}
@@ -137,6 +135,18 @@ impl Untold {
             self.cases.remove(&number);
         }
         Ok(found)
+    }
+}
+
+/// Whether the decision on a request is a result for the borrower.
+fn concerns_borrower(decision: &v1::AuditEntry) -> bool {
+    match decision.requested.as_str() {
+        // No borrower has asked for a flag or a receipt, and a fraud suspect must not be warned. An answer
+        // is told as the result of its dispute, by the member that opened it.
+        "FLAG_RAISED" | "RECEIPT" | "RESOLVE" => false,
+        // A dispute that opens has its own result later.
+        "DISPUTE" => decision.act != "APPROVAL_GRANTED",
+        _ => true,
     }
 }
 

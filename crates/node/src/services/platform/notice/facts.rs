@@ -33,7 +33,7 @@ impl ReadContext {
         add_notice_facts(self, &mut borrower, asked, past, at)?;
         let v1::SubjectDecision { mut warning, warning_diagnostic, .. } =
             explained.decision.unwrap_or_default();
-        let mut text = text(&borrower, language, &self.time_zone);
+        let mut text = text(&borrower, at, language, &self.time_zone);
         if let Some(error) = &counted.error {
             let (note, omitted) = if borrower.last_check.is_some() {
                 (msg!(notice_disputes_unknown), "disputes of applications and loans")

@@ -1,17 +1,21 @@
-//! `GetNotice`: a `BorrowerPart` as a letter. It says what applies, why, what comes next and what the
-//! borrower can do. It never shows points.
+//! `GetNotice`: a `BorrowerPart` as a letter. It answers the borrower's disputes first, and then says what
+//! applies, why, what comes next and what the borrower can do. It never shows points.
 
 mod arrears;
 mod facts;
 
+use std::cmp::Reverse;
+
 use interlock_i18n::{Language, Message, UnknownLanguage, msg};
-use interlock_record::{Reason, StatementId};
+use interlock_record::{Reason, Span, StatementId, Time};
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
 use prost_types::Timestamp;
 
 /// How many digits of a flag's id tell it apart from a borrower's other flags.
 const REFERENCE_DIGITS: usize = 8;
+/// For how long a dispute's result opens the letter. Staff are reminded to tell it for the same time.
+const RESULT_LEADS_FOR: Span = Span::from_days(90);
 
 /// The language of a request; Chinese if it names none.
 pub(super) fn language(code: &str) -> Result<Language, UnknownLanguage> {
@@ -268,6 +272,14 @@ impl Notice<'_> {
         }
     }
 
+    /// Whether the borrower is presumably asking about this dispute, and not about a later report or check.
+    fn is_current(&self, dispute: &v1::BorrowerDispute, now: Time) -> bool {
+        let Some(closed_at) = instant(dispute.closed_at) else { return true };
+        let checked_at = self.part.last_check.as_ref().and_then(|it| it.at);
+        let mut events = self.adverse().map(|it| it.since).chain([checked_at]).filter_map(instant);
+        closed_at >= now.minus(RESULT_LEADS_FOR) && events.all(|at| at <= closed_at)
+    }
+
     /// What a dispute is about.
     fn disputed(&self, dispute: &v1::BorrowerDispute) -> Message {
         match &dispute.reporter {
@@ -369,6 +381,10 @@ impl Notice<'_> {
     }
 }
 
+fn instant(at: Option<Timestamp>) -> Option<Time> {
+    interlock_wire::time(&at?).ok()
+}
+
 fn measure(measure: v1::Measure) -> Message {
     msg!(notice_measure, measure = measure.as_str_name().trim_start_matches("MEASURE_"))
 }
@@ -394,9 +410,15 @@ fn contact(name: &str, contact: &str) -> Message {
 }
 
 /// The text for a borrower.
-fn text(part: &v1::BorrowerPart, language: Language, time_zone: &TimeZone) -> String {
+fn text(part: &v1::BorrowerPart, now: Time, language: Language, time_zone: &TimeZone) -> String {
     let notice = Notice { part, time_zone };
-    let mut lines = notice.opening();
+    let (mut current, earlier): (Vec<_>, Vec<_>) =
+        part.disputes.iter().partition(|it| notice.is_current(it, now));
+    current.sort_by_key(|it| Reverse(instant(it.closed_at.or(it.since))));
+    let mut lines: Vec<_> =
+        part.pending_disputes.iter().map(|dispute| notice.pending_dispute(dispute)).collect();
+    lines.extend(current.into_iter().map(|dispute| notice.dispute(dispute)));
+    lines.extend(notice.opening());
     lines.extend(notice.reasons());
     lines.extend(part.activities.iter().map(|account| notice.borrowing(account)));
     lines.extend(part.arrears.first().map(|_| msg!(notice_arrears)));
@@ -405,8 +427,7 @@ fn text(part: &v1::BorrowerPart, language: Language, time_zone: &TimeZone) -> St
     lines.extend(notice.outlook());
     lines.extend(part.last_check.iter().flat_map(|check| notice.last_check(check)));
     lines.extend(part.scored_history.iter().flat_map(|history| notice.history(history)));
-    lines.extend(part.disputes.iter().map(|dispute| notice.dispute(dispute)));
-    lines.extend(part.pending_disputes.iter().map(|dispute| notice.pending_dispute(dispute)));
+    lines.extend(earlier.into_iter().map(|dispute| notice.dispute(dispute)));
     lines.extend(notice.invitations());
     lines.push(msg!(notice_questions, contact = contact(&part.member_name, &part.contact)));
     lines.iter().map(|line| line.text(language)).collect::<Vec<_>>().join("\n")

@@ -45,7 +45,8 @@ fn part() -> v1::BorrowerPart {
 }
 
 fn told(part: &v1::BorrowerPart, language: Language, time_zone: &str) -> String {
-    text(part, language, &TimeZone::get(time_zone).expect("a time zone"))
+    let now = instant(Some(at(100 * 86_400))).expect("a time");
+    text(part, now, language, &TimeZone::get(time_zone).expect("a time zone"))
 }
 
 #[test]
@@ -200,5 +201,33 @@ fn an_unrestricted_borrower_is_offered_a_review_of_the_check() {
     ] {
         let text = told(&part, language, "UTC");
         assert!(text.contains(offer) && !absent.iter().any(|it| text.contains(it)), "{text}");
+    }
+}
+
+#[test]
+fn the_latest_result_opens_the_letter_until_it_is_old_or_something_new_happens() {
+    let day = |number: i64| Some(at(number * 86_400));
+    let closed = |number| v1::BorrowerDispute {
+        activities: 1,
+        closed_at: day(number),
+        outcome: v1::Outcome::Upheld.into(),
+        ..Default::default()
+    };
+    let open = v1::BorrowerDispute { activities: 2, since: day(90), ..Default::default() };
+    let with = |disputes| v1::BorrowerPart { disputes, ..part() };
+    let mut reported_later = with(vec![closed(95)]);
+    reported_later.reasons[0].since = day(96);
+    let mut checked_later = with(vec![closed(95)]);
+    checked_later.last_check = Some(v1::CheckReasons { at: day(96), ..Default::default() });
+    for (part, start) in [
+        (with(vec![open.clone(), closed(95)]), "Your dispute of 1 application"),
+        (with(vec![open, closed(80)]), "On 1970-04-01 we received your dispute"),
+        (with(vec![closed(9)]), "What applies"),
+        (reported_later, "What applies"),
+        (checked_later, "What applies"),
+    ] {
+        let text = told(&part, Language::English, "UTC");
+        assert!(text.starts_with(start), "{text}");
+        assert_eq!(text.matches("was upheld").count(), 1, "{text}");
     }
 }

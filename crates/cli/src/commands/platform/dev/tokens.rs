@@ -11,19 +11,6 @@ use crate::secret::create_private_file;
 /// Two people, so that one can approve the other's changes.
 const PEOPLE: [&str; 2] = ["li.na", "wang.fang"];
 const BACKEND_ROLES: &[Role] = &[Role::Lookup, Role::Apply, Role::Flag, Role::Watch];
-const ALL_ROLES: &[Role] = &[
-    Role::Lookup,
-    Role::Watch,
-    Role::Flag,
-    Role::Dispute,
-    Role::Review,
-    Role::Govern,
-    Role::Operate,
-    Role::Apply,
-    Role::Disclose,
-    Role::Audit,
-    Role::Protect,
-];
 
 /// The tokens of the developer's node.
 pub(super) struct Tokens {
@@ -39,8 +26,9 @@ impl Tokens {
     /// # Errors
     /// When the node refuses a token, or its file cannot be used.
     pub(super) async fn of(home: &Home) -> anyhow::Result<Self> {
+        let all_roles: Vec<Role> = (1..).map_while(|number| Role::try_from(number).ok()).collect();
         let backend = match home.mode {
-            Mode::Lenient => request("sandbox", ALL_ROLES),
+            Mode::Lenient => request("sandbox", &all_roles),
             Mode::Production => {
                 v1::CreateTokenRequest { backend: true, ..request("backend", BACKEND_ROLES) }
             }
@@ -50,7 +38,7 @@ impl Tokens {
         if home.mode == Mode::Production {
             for name in PEOPLE {
                 let person =
-                    v1::CreateTokenRequest { person: name.to_owned(), ..request(name, ALL_ROLES) };
+                    v1::CreateTokenRequest { person: name.to_owned(), ..request(name, &all_roles) };
                 people.push((name, read_or_create(home, &format!("{name}.token"), &person).await?));
             }
         }

@@ -51,6 +51,7 @@ static REMARKS: std::sync::LazyLock<Vec<(Code, &str, Message)>> = std::sync::Laz
     (Code::LoanReturnedFlagsLeft, "that peers returned after a loss of data", msg!(ui_cause_returned_flags_left)),
     (Code::LoanRepeatLeft, "which of them this import had sent", msg!(ui_cause_repeat_left)),
     (Code::LoanFlagLeft, "a loan stays flagged as of", msg!(ui_cause_flag_left)),
+    (Code::LoanFieldIgnored, "that this report does not need", msg!(ui_cause_field_ignored)),
     (Code::IdentifierCheckDigit, "the check digit does not", msg!(ui_cause_check_digit)),
     (Code::Unspecified, "read as a landline in China", msg!(ui_cause_foreign_phone)),
     (Code::IdentifierCountry, "ambiguous without +", msg!(ui_cause_phone_form)),

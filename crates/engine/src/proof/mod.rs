@@ -2,7 +2,7 @@
 //! a ledger ([`export`]) and checked with only the consortium's id ([`verify`]), by the same engine
 //! that decides at a node.
 //!
-//! `docs/guides/proof.md` says what a bundle proves and what it cannot. [`recompute`] checks the rest, for
+//! `docs/guides/audit.md#prove-a-decision` says what a bundle proves and what it cannot. [`recompute`] checks the rest, for
 //! those who have the whole log.
 
 mod assemble;

@@ -252,7 +252,7 @@ ui_import_caution =
        *[UNREAD] Check that these unread columns show no debt, write-off, repayment or guarantor, or flags will be wrong: { $columns }
     }
 ui_import_example_days = { $row } ({ $days } overdue)
-ui_import_upload_again = The console does not keep uploads after you sign out. Once the import is approved, upload “{ $file }” again, with the same options and any map.
+ui_import_upload_again = The console does not keep uploads after you sign out. Approval does not start an import. To start an approved one, upload “{ $file }” again, with the same options and any map.
 ui_import_caption = The file says: “{ $caption }”
 ui_import_unread = Columns that are not read
 ui_import_unread_hint = These have no effect. Check that none of them changes what a row means.

@@ -265,6 +265,8 @@ own_target() (
         say "built last for another checkout: our own crates are built again"
         (cd "$ROOT" && cargo clean --profile $profile --locked --quiet -p librocksdb-sys \
             $(sed -n 's/^name = "\(interlock-.*\)"/-p \1/p' crates/*/Cargo.toml)) >&2
+        # With its markers left, scripts/rustc would take this for a rebuild, and choose the slower incremental mode.
+        rm -f "$BUILD_DIR"/incremental/compiled-*
     fi
     printf '%s\n' "$built_for" >"$marker"
 )

@@ -110,7 +110,7 @@ mod ci {
     }
 
     #[tokio::test(flavor = "multi_thread")]
-    #[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test ci`"]
+    #[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test full`"]
     async fn a_cluster_keeps_its_guarantees_through_the_main_faults() {
         super::torture_cluster(
             CLUSTER_FAULTS,

@@ -35,7 +35,7 @@ mod ci {
     use super::coverage::{RARE, seeds_reaching};
 
     #[tokio::test]
-    #[ignore = "slow: runs in `scripts/test ci`"]
+    #[ignore = "slow: runs in `scripts/test full`"]
     async fn random_histories() {
         super::check_seeds(super::target(), || {
             seeds_reaching(RARE, 20..200, &super::common_seeds(), super::history::generate)

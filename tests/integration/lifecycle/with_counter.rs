@@ -66,7 +66,7 @@ mod ci {
     use super::*;
 
     #[tokio::test]
-    #[ignore = "needs PostgreSQL: runs in `scripts/test ci`"]
+    #[ignore = "needs PostgreSQL: runs in `scripts/test full`"]
     async fn random_histories() {
         let seeds =
             || seeds_reaching(RARE_WITH_COUNTER, 20..200, &common_seeds(), generate_with_counter);

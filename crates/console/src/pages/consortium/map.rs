@@ -7,7 +7,7 @@ use interlock_i18n::{Message, msg};
 use interlock_record::Measure;
 use unicode_width::UnicodeWidthChar as _;
 
-use super::cascade::{Lane, Step};
+use super::cascade::{InForce, Lane, Step};
 use super::live::{icon, measure_icon, statement_title};
 use super::members::Link;
 use crate::staff::Staff;
@@ -34,15 +34,8 @@ pub(super) struct Map {
     pub borrower: Option<u64>,
     /// What this member enforces on that borrower.
     pub enforced: Option<Measure>,
-    pub ring: Option<Ring>,
-}
-
-/// The consortium's measure on the borrower, which is drawn around every member.
-pub(super) struct Ring {
-    /// Changes with the measure, so that the page highlights it again.
-    pub number: u64,
-    pub measure: Measure,
-    pub icon: &'static str,
+    /// The consortium's measure on that borrower, which is drawn around every member.
+    pub ring: Option<InForce>,
 }
 
 pub(super) struct Place {
@@ -70,6 +63,12 @@ pub(super) struct Said {
     pub number: u64,
     pub icon: &'static str,
     pub title: Message,
+}
+
+impl InForce {
+    pub(super) fn icon(&self) -> &'static str {
+        measure_icon(self.measure)
+    }
 }
 
 impl Map {
@@ -118,11 +117,7 @@ impl Map {
             said: said(&staff.source.member),
             borrower: lane.map(|lane| lane.label),
             enforced: lane.and_then(|lane| lane.enforced),
-            ring: in_force.map(|it| Ring {
-                number: it.number,
-                measure: it.measure,
-                icon: measure_icon(it.measure),
-            }),
+            ring: in_force.cloned(),
         }
     }
 

@@ -16,7 +16,7 @@ static PLACEHOLDERS: LazyLock<Placeholders> = LazyLock::new(Placeholders::defaul
 
 /// What a row's identifiers are needed for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Purpose {
+pub(crate) enum IdentifierUse {
     /// To record something that may restrict the person.
     Record,
     /// To report a loan that is not in arrears. Refusing the row could leave a flag in force.
@@ -32,13 +32,13 @@ pub(crate) enum Purpose {
 /// When a cell that is not optional is masked or damaged, or a foreign phone would be recorded as a local one.
 pub(crate) fn identifiers(
     row: &Row<'_>,
-    purpose: Purpose,
+    usage: IdentifierUse,
 ) -> Result<(Vec<Identifier>, Vec<Cause>), Cause> {
     let cells: Vec<IdentifierCell> = row.identifier_cells().collect();
     let is_valid = |cell: &IdentifierCell| {
         cell.value.as_ref().is_ok_and(|value| is_valid(cell.id_type, value))
     };
-    let may_choose = purpose == Purpose::Relief && cells.len() > 1;
+    let may_choose = usage == IdentifierUse::Relief && cells.len() > 1;
     let preferred = cells.iter().min_by_key(|cell| {
         (preference(cell.id_type), may_choose && !cell.id_type.is_document() && !is_valid(cell))
     });
@@ -74,7 +74,7 @@ pub(crate) fn identifiers(
 
 /// In a file with rounded identity numbers, a valid one that ends in zeros may be a stranger's.
 /// That refuses the row, but is only a warning for a relief.
-pub(crate) fn check_rounding(row: &Row<'_>, purpose: Purpose) -> Result<Option<Cause>, Cause> {
+pub(crate) fn check_rounding(row: &Row<'_>, usage: IdentifierUse) -> Result<Option<Cause>, Cause> {
     let cell = row.identifier_cells().find(|it| it.id_type == IdType::IdNumber);
     let number = clean(cell.and_then(|it| row.cells().nth(it.place)).unwrap_or_default());
     if !ends_in_zeros(&number) {
@@ -84,7 +84,7 @@ pub(crate) fn check_rounding(row: &Row<'_>, purpose: Purpose) -> Result<Option<C
         Rounded,
         "a spreadsheet has rounded numbers in this column after 15 digits, probably this one too: format the column as text, and take the numbers from their source again"
     ).under_field("id_number");
-    if purpose == Purpose::Relief && !is_rounded_id(&number, row.country) {
+    if usage == IdentifierUse::Relief && !is_rounded_id(&number, row.country) {
         Ok(Some(cause))
     } else {
         Err(cause)

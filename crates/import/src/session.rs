@@ -5,7 +5,7 @@ use std::io::{BufRead as _, BufReader};
 
 use interlock_client::view::ImportView;
 use interlock_client::{Client, Rpc};
-use interlock_tables::{cause, mask_identifiers};
+use interlock_tables::mask_identifiers;
 use interlock_types::identifiers::identifier_in;
 use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::send_import_batch_request::Batch;
@@ -273,9 +273,7 @@ impl Source {
     pub fn digest(&self) -> Result<Vec<u8>, Error> {
         let (mut stream, mut hash) = (BufReader::new(self.stream()?), Sha256::new());
         loop {
-            let bytes = stream
-                .fill_buf()
-                .map_err(|error| Error::at(&self.name, 1, cause!(Unreadable, "{error}")))?;
+            let bytes = stream.fill_buf().map_err(|error| self.unreadable(&error))?;
             if bytes.is_empty() {
                 return Ok(hash.finalize().to_vec());
             }

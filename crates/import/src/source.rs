@@ -115,12 +115,13 @@ impl Source {
             Content::Bytes(bytes) => Box::new(Cursor::new(bytes.clone())),
             Content::File(file) => {
                 let again = file.try_clone().and_then(|mut it| it.rewind().map(|()| it));
-                Box::new(
-                    again
-                        .map_err(|error| Error::at(&self.name, 1, cause!(Unreadable, "{error}")))?,
-                )
+                Box::new(again.map_err(|error| self.unreadable(&error))?)
             }
         })
+    }
+
+    pub(crate) fn unreadable(&self, error: &std::io::Error) -> Error {
+        Error::at(&self.name, 1, cause!(Unreadable, "{error}"))
     }
 }
 

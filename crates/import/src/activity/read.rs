@@ -3,7 +3,7 @@
 use interlock_record::{ActivityKind, NEWEST_RULES, Time, WithdrawCause, normalise};
 use interlock_tables::{Cause, cause};
 
-use crate::borrower::Purpose;
+use crate::borrower::IdentifierUse;
 use crate::field::{Field, Qualifier};
 use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Identifier, Text, sort_by_preference};
@@ -69,7 +69,7 @@ impl Reader for ActivityReader {
             | None => None,
         };
         // Only one identifier is recorded, so a cell that is left out is no loss.
-        let identifiers = recorded_under(row.identifiers(Purpose::Record)?.0)?;
+        let identifiers = recorded_under(row.identifiers(IdentifierUse::Record)?.0)?;
         let observed_at = granted_at.map_or(Time::MIN, |it| it.0);
         Ok(Usable {
             text: Text { key, identifiers, ..Text::default() },

@@ -4,7 +4,7 @@ use interlock_record::{Country, has_id_number};
 use interlock_tables::{Cause, cause, has_foreign_number};
 
 use crate::Kind;
-use crate::borrower::Purpose;
+use crate::borrower::IdentifierUse;
 use crate::field::Field;
 use crate::input::{Reader, Unusable, Usable};
 use crate::items::{ItemId, Items, Text};
@@ -31,7 +31,7 @@ impl Reader for CustomerReader {
                 .in_field("reference")
         })?;
         let refuse = |why: Cause| refusal(&key, &why, self.0);
-        let (identifiers, warnings) = row.identifiers(Purpose::Record).map_err(refuse)?;
+        let (identifiers, warnings) = row.identifiers(IdentifierUse::Record).map_err(refuse)?;
         if identifiers.is_empty() {
             let why = cause!(
                 NoIdentifier,

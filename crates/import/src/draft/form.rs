@@ -5,10 +5,11 @@
 
 use std::collections::BTreeSet;
 
+use interlock_i18n::{Message, msg};
 use interlock_record::{Country, IdType};
 use interlock_tables::{Concern, usual_name};
 
-use super::profile::Shape;
+use super::profile::ValueType;
 use super::{ColumnDoubt, Draft, DraftColumn};
 use crate::Kind;
 use crate::field::Qualifier;
@@ -48,10 +49,10 @@ const FIELDS: [&str; 17] = [
 #[derive(Debug, Clone)]
 pub struct Form {
     /// The country whose identity numbers are expected.
-    pub country: Country,
+    country: Country,
     /// What each column is read as, or `ignore`.
     names: Vec<&'static str>,
-    shapes: Vec<Shape>,
+    value_types: Vec<ValueType>,
     answered_columns: BTreeSet<usize>,
     pub(super) open_fields: BTreeSet<&'static str>,
 }
@@ -61,6 +62,10 @@ pub struct Form {
 pub struct FormField {
     /// Its name in a map, or `bvn`.
     pub name: &'static str,
+    /// Its name for staff.
+    pub label: Message,
+    /// Which column to choose, or why one is needed.
+    pub hint: Message,
     /// The columns that have it.
     pub columns: Vec<usize>,
     /// Whether several columns can.
@@ -73,15 +78,21 @@ impl Form {
     /// The fields, in the order in which to show them.
     pub fn fields(&self) -> Vec<FormField> {
         let names = FIELDS.into_iter().filter(|it| *it != BVN || self.country == Country::NIGERIA);
-        names
-            .map(|name| FormField {
-                name,
-                columns: self.columns(name),
-                takes_several: ["phone", DAYS, AMOUNT, "sold", WRITTEN_OFF, OTHER_DEBT]
-                    .contains(&name),
-                is_open: self.open_fields.contains(name),
-            })
-            .collect()
+        names.map(|name| self.field(name)).collect()
+    }
+
+    fn field(&self, name: &'static str) -> FormField {
+        let field = name.to_ascii_uppercase();
+        let (label, hint) = match self.country.number_name() {
+            Some(number) if name == ID_NUMBER => {
+                (msg!(ui_import_form_number, number), msg!(ui_import_form_agreed))
+            }
+            _ => (msg!(ui_import_field, field), msg!(ui_import_form_hint, field)),
+        };
+        let takes_several =
+            ["phone", DAYS, AMOUNT, "sold", WRITTEN_OFF, OTHER_DEBT].contains(&name);
+        let is_open = self.open_fields.contains(name);
+        FormField { name, label, hint, columns: self.columns(name), takes_several, is_open }
     }
 
     /// Whether the form shows the columns that a map reads under this name.
@@ -105,11 +116,11 @@ impl Form {
         let shown = self.columns(field);
         for (column, name) in self.names.iter_mut().enumerate() {
             if columns.contains(&column) {
-                *name = match (field, self.shapes[column]) {
+                *name = match (field, self.value_types[column]) {
                     _ if shown.contains(&column) => *name,
-                    (DAYS, Shape::Dates) => OVERDUE_SINCE,
-                    (OTHER_DEBT, Shape::Dates) => "unpaid_since",
-                    (OTHER_DEBT, Shape::Codes) => "classification",
+                    (DAYS, ValueType::Dates) => OVERDUE_SINCE,
+                    (OTHER_DEBT, ValueType::Dates) => "unpaid_since",
+                    (OTHER_DEBT, ValueType::Codes) => "classification",
                     _ => field,
                 };
             } else if is_replaced(form_field(name))
@@ -162,7 +173,7 @@ impl Draft {
         self.form = self.has_fields().then(|| Form {
             country: self.country,
             names: self.columns.iter().map(|it| name(it).unwrap_or(IGNORE)).collect(),
-            shapes: self.columns.iter().map(|it| it.shape).collect(),
+            value_types: self.columns.iter().map(|it| it.value_type).collect(),
             answered_columns: BTreeSet::new(),
             open_fields: BTreeSet::new(),
         });
@@ -231,25 +242,24 @@ impl Draft {
         }
     }
 
-    /// What a person should know before confirming a new map for loans: `NO_DAYS`, `NO_AMOUNT`, and `UNREAD` if
-    /// there are [telling columns](Self::telling_columns).
-    pub fn cautions(&self) -> Vec<&'static str> {
+    /// What a person should know before confirming a new map for loans. `show_title` masks a column's title.
+    pub fn cautions(&self, show_title: fn(&str) -> String) -> Vec<Message> {
         if !self.has_fields() || self.map.is_confirmed() {
             return Vec::new();
         }
+        let unread: Vec<_> = self.telling_columns().map(|it| show_title(&it.title)).collect();
+        let has_days = [DAYS, "other_days_overdue", OVERDUE_SINCE].iter().any(|it| self.reads(it));
         let cautions = [
-            (
-                "NO_DAYS",
-                ![DAYS, "other_days_overdue", OVERDUE_SINCE].iter().any(|it| self.reads(it)),
-            ),
+            ("NO_DAYS", !has_days),
             ("NO_AMOUNT", !self.reads(AMOUNT)),
-            ("UNREAD", self.telling_columns().next().is_some()),
+            ("UNREAD", !unread.is_empty()),
         ];
-        cautions.into_iter().filter(|it| it.1).map(|it| it.0).collect()
+        let message = |caution: &str| msg!(ui_import_caution, caution, columns = unread.join(", "));
+        cautions.into_iter().filter(|it| it.1).map(|it| message(it.0)).collect()
     }
 
     /// The unread columns that may give some loans another state.
-    pub fn telling_columns(&self) -> impl Iterator<Item = &DraftColumn> {
+    pub(crate) fn telling_columns(&self) -> impl Iterator<Item = &DraftColumn> {
         self.columns.iter().filter(|it| it.is_telling && it.read_as.is_none())
     }
 }

@@ -16,7 +16,7 @@ use interlock_tables::{Concern, Layout, OpenError};
 
 pub use self::answer::Answer;
 pub use self::form::{Form, FormField};
-use self::profile::Shape;
+use self::profile::ValueType;
 pub use self::questions::{Entry, Question, Questions};
 pub use self::settings::DraftSetting;
 pub use self::wording::describe_field;
@@ -102,7 +102,7 @@ pub struct DraftColumn {
     proposal: Option<Field>,
     /// Whether its values look like amounts.
     has_sums: bool,
-    shape: Shape,
+    value_type: ValueType,
     /// Whether its values may give some loans another state.
     is_telling: bool,
 }

@@ -26,9 +26,9 @@ pub(super) struct Profiles(HashMap<String, Profile>);
 
 /// What a column's first values are.
 #[derive(Debug, Clone, Copy, Default)]
-pub(super) enum Shape {
+pub(super) enum ValueType {
     Dates,
-    /// Amounts or counts. An empty column has this shape too.
+    /// Amounts or counts. An empty column has this type too.
     #[default]
     Numbers,
     Codes,
@@ -219,7 +219,7 @@ impl Profile {
     }
 }
 
-impl Shape {
+impl ValueType {
     pub(super) fn of(samples: &[String]) -> Self {
         let filled = || samples.iter().filter(|it| !is_placeholder(it));
         let has_digit = |text: &String| text.contains(|it: char| it.is_ascii_digit());

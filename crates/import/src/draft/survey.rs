@@ -8,7 +8,7 @@ use interlock_tables::{
     match_titles,
 };
 
-use super::profile::{Profile, Profiles, Shape};
+use super::profile::{Profile, Profiles, ValueType};
 use super::{ColumnDoubt, Draft, DraftCode, DraftColumn, DraftTerm, settings};
 use crate::field::{Field, Qualifier, field_of};
 use crate::map::IGNORE;
@@ -203,7 +203,7 @@ impl Draft {
             if self.map.is_confirmed() && column.key.is_none() {
                 (column.is_new, column.doubt) = (true, Some(ColumnDoubt::New));
             }
-            column.shape = Shape::of(&column.samples);
+            column.value_type = ValueType::of(&column.samples);
             column.samples =
                 column.samples.iter().map(|it| column.masked(it, self.country)).collect();
         }

@@ -54,18 +54,17 @@ fn days_since_start<'a>(row: &Fields<'a>, as_of: Time) -> Result<Stated<'a, u16>
 fn largest_count<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, Cause> {
     row.get(Field::OtherDays)?;
     let count = |cell: Cell<'a>, name: &dyn std::fmt::Display| {
-        match cell
-        .days()
-        .filter(|_| !row.may_be_grouped(&cell))
-    {
-        Some(days) => Ok((days, cell)),
-        None if row.is_confirmed && cell.is_negative() => Err(cause!(
-            BadDays,
-            "{name}: expected a whole number of days, got {}: if that means not due yet, add the qualifier signed in the map",
-            quoted(cell.text)
-        ).in_field(name.to_string())),
-        None => Err(cause!(BadDays, "{name}: expected a whole number of days, got {}", quoted(cell.text)).in_field(name.to_string())),
-    }
+        if let Some(days) = cell.days()
+            && !row.may_be_grouped(&cell)
+        {
+            return Ok((days, cell));
+        }
+        let text = quoted(cell.text);
+        let mut cause = cause!(BadDays, "{name}: expected a whole number of days, got {text}");
+        if row.is_confirmed && cell.is_negative() {
+            cause.append(": if that means not due yet, add the qualifier signed in the map");
+        }
+        Err(cause.in_field(name.to_string()))
     };
     let mut largest = row.get(Field::Days)?.map(|it| count(it, &Field::Days.name())).transpose()?;
     for cell in row.all(Field::OtherDays) {

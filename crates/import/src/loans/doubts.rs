@@ -64,13 +64,15 @@ impl Plan {
         });
         let absent: BTreeMap<_, _> =
             absent.map(|it| (it.trim_start_matches('0'), it.to_owned())).collect();
-        let renamed: Vec<_> = self
-            .items
-            .ids()
-            .filter_map(|id| {
-                Some((id, absent.get(self.items.key(id).trim_start_matches('0'))?.clone()))
-            })
-            .collect();
+        if absent.is_empty() {
+            return Ok(());
+        }
+        let mut renamed = Vec::new();
+        for id in self.items.ids() {
+            if let Some(flagged) = absent.get(self.items.key(id).trim_start_matches('0')) {
+                renamed.push((id, flagged.clone()));
+            }
+        }
         for batch in renamed.chunks(MAX_BATCH) {
             let mut request = self.request(batch.iter().map(|it| it.0));
             request.ignore_quota = true;
@@ -94,11 +96,8 @@ impl Plan {
                     "loan {listed} is flagged as {flagged}, so a spreadsheet has probably removed leading zeros: format the column as text, and export the list again. If {flagged} was wrong, report it as REPORTED_IN_ERROR"
                 );
                 if stored.iter().all(|it| it.loan != listed) {
-                    return Err(Error::at(
-                        self.input.name(),
-                        self.input.rows.line(row).unwrap_or(1),
-                        cause,
-                    ));
+                    let line = self.input.rows.line(row).unwrap_or(1);
+                    return Err(Error::at(self.input.name(), line, cause));
                 }
                 self.input.rows.warn(row, &cause);
             }

@@ -10,7 +10,7 @@ use super::days::days_overdue;
 use super::details::{Amounts, BAD_APPLICATION, application, buyer, why_left_out};
 use super::relief::unreadable_extras;
 use super::unread::UnreadColumns;
-use crate::borrower::Purpose;
+use crate::borrower::IdentifierUse;
 use crate::field::Field;
 use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Text, sort_by_preference};
@@ -122,8 +122,8 @@ impl Reader for LoanReader<'_> {
             }
             _ => None,
         };
-        let purpose = if is_in_arrears { Purpose::Record } else { Purpose::Relief };
-        let (mut identifiers, mut warnings) = row.identifiers(purpose)?;
+        let usage = if is_in_arrears { IdentifierUse::Record } else { IdentifierUse::Relief };
+        let (mut identifiers, mut warnings) = row.identifiers(usage)?;
         if identifiers.is_empty() {
             let cause = cause!(NoIdentifier, "expected an identity number, or another identifier");
             return Err(cause.into());

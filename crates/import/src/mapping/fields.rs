@@ -5,7 +5,7 @@ use interlock_tables::{Cause, Row, cause, clean};
 
 use super::cell::{Cell, Label, Stated, Title};
 use super::column::Column;
-use crate::borrower::{Purpose, check_rounding, identifiers};
+use crate::borrower::{IdentifierUse, check_rounding, identifiers};
 use crate::code::REFUSE;
 use crate::field::{Field, Qualifier};
 use crate::items::Identifier;
@@ -49,40 +49,36 @@ impl<'a> Fields<'a> {
 
     pub(crate) fn date(&self, field: Field) -> Result<Stated<'a, Time>, Cause> {
         let (Some(cell), name) = (self.get(field)?, field.name()) else { return Ok(None) };
-        match cell.moment() {
-            Ok(date) => Ok(date.map(|it| (it, cell))),
+        let cause = match cell.moment() {
+            Ok(date) => return Ok(date.map(|it| (it, cell))),
             // The usual message repeats the value.
-            Err(_) if find_identifier(cell.text).is_some() => Err(cause!(
+            Err(_) if find_identifier(cell.text).is_some() => cause!(
                 HasIdentifier,
-                "{name}: expected a date, got an identifier: are the columns shifted?"
-            )
-            .in_field(name)),
+                "expected a date, got an identifier: are the columns shifted?"
+            ),
             Err(error) => {
                 let example = match cell.label.notation.order {
-                    None => return Err(cause!(BadDate, "{name}: {error}").in_field(name)),
+                    None => return Err(cause!(BadDate, "{error}").under_field(name)),
                     Some(DateOrder::DayFirst) => "31/01/2026",
                     Some(DateOrder::MonthFirst) => "01/31/2026",
                 };
-                Err(cause!(
-                    BadDate,
-                    "{name}: expected a time like {example} or {example} 09:00, got {}",
-                    in_quotes(&super::mask_caption(cell.text))
-                )
-                .in_field(name))
+                let text = in_quotes(&super::mask_caption(cell.text));
+                cause!(BadDate, "expected a time like {example} or {example} 09:00, got {text}")
             }
-        }
+        };
+        Err(cause.under_field(name))
     }
 
     /// The borrower's identifiers, and a warning for each cell that is left out.
     pub(crate) fn identifiers(
         &self,
-        purpose: Purpose,
+        usage: IdentifierUse,
     ) -> Result<(Vec<Identifier>, Vec<Cause>), Cause> {
         let mut row = self.row;
         let coded = self.all(Field::DocumentType).find(|it| it.reading.meaning.is_some());
         row.document_type = coded.and_then(|it| it.reading.document);
-        let doubt = if self.has_rounded_ids { check_rounding(&row, purpose)? } else { None };
-        let (identifiers, mut warnings) = identifiers(&row, purpose)?;
+        let doubt = if self.has_rounded_ids { check_rounding(&row, usage)? } else { None };
+        let (identifiers, mut warnings) = identifiers(&row, usage)?;
         warnings.extend(doubt);
         Ok((identifiers, warnings))
     }

@@ -78,8 +78,6 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         _ => answers.has("removals").then(|| answers.get("removals").to_owned()),
     };
     let measure = |it: &Measure| (it.name(), msg!(ui_measure, measure = it));
-    let titles: Vec<_> = draft.telling_columns().map(|it| shown(&it.title)).collect();
-    let caution = |caution: &str| msg!(ui_import_caution, caution, columns = titles.join(", "));
     let today = staff.locale.zoned(staff.source.as_of).map(|it| it.date().to_string());
     staff.locale.render(&CheckPage {
         path: upload.path(),
@@ -97,7 +95,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         measures: Measure::ALL.iter().map(measure).collect(),
         has_measure_column: draft.reads("applied_measure"),
         form: draft.form.as_ref().map(|it| FieldsForm::new(draft, it)),
-        cautions: draft.cautions().into_iter().map(caution).collect(),
+        cautions: draft.cautions(shown),
         removals,
         today: today.unwrap_or_default(),
     })

@@ -1,7 +1,7 @@
 //! The form of a loan list: which column has each field. Columns are named by position.
 
 use askama::Template;
-use interlock_i18n::{Message, msg};
+use interlock_i18n::msg;
 use interlock_import::{Draft, DraftColumn, Form, FormField};
 
 use super::answers::Fields;
@@ -21,9 +21,7 @@ pub(super) struct FieldsForm {
 
 struct FieldRow {
     field: FormField,
-    label: Message,
-    hint: Message,
-    /// The first column's position or [`NONE`]; empty if the person has to choose.
+    /// The first column's position; empty if there is none, or the person has to choose.
     first: String,
     others: Vec<String>,
 }
@@ -31,23 +29,10 @@ struct FieldRow {
 impl FieldsForm {
     pub(super) fn new(draft: &Draft, form: &Form) -> Self {
         let row = |field: FormField| {
-            let (label, hint) = match form.country.number_name() {
-                Some(number) if field.name == "id_number" => {
-                    (msg!(ui_import_form_number, number), msg!(ui_import_form_agreed))
-                }
-                _ => (
-                    super::field(field.name),
-                    msg!(ui_import_form_hint, field = field.name.to_ascii_uppercase()),
-                ),
-            };
-            let (first, others) = match field.columns.split_first() {
-                _ if field.is_open => (String::new(), Vec::new()),
-                Some((first, others)) => {
-                    (first.to_string(), others.iter().map(usize::to_string).collect())
-                }
-                None => (NONE.to_owned(), Vec::new()),
-            };
-            FieldRow { field, label, hint, first, others }
+            let chosen: &[usize] = if field.is_open { &[] } else { &field.columns };
+            let first = chosen.first().map(usize::to_string).unwrap_or_default();
+            let others = chosen.iter().skip(1).map(usize::to_string).collect();
+            FieldRow { field, first, others }
         };
         let columns: Vec<_> = draft.columns.iter().map(described).collect();
         Self {

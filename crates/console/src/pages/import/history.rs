@@ -99,14 +99,15 @@ async fn map(staff: Staff, State(shared): State<Shared>, Path(id): Path<u64>) ->
 
 async fn show(staff: Staff, State(shared): State<Shared>, Path(id): Path<u64>) -> Page {
     let import = find(&staff, id).await?;
-    let (pending_undo, import) = (import.pending_undo, ImportView::from(import));
+    let pending_undo = import.pending_undo;
+    let import = ImportView::from(import);
     let may_undo = may_import(&staff, &import);
     let is_waiting = import.state == ImportState::Pending
         || (import.state == ImportState::Open && import.answered.is_some());
     let has_map = may_undo && lock(&shared.maps).contains_key(&id);
+    let upload_again = msg!(ui_import_upload_again, file = import.file.name);
     let page = ImportPage {
-        next_step: is_waiting
-            .then(|| msg!(ui_import_upload_again, file = import.file.name.clone())),
+        next_step: if is_waiting { Some(upload_again) } else { None },
         has_map,
         needs_approval: staff.strict_four_eyes && import.file.kind == ImportKind::Loans,
         details: ImportDetails::read(&staff, import, may_undo).await?,

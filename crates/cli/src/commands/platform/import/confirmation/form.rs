@@ -1,8 +1,7 @@
 //! The form of a loan list at a terminal: which column has each field.
 
-use interlock_i18n::{Language, msg};
+use interlock_i18n::Language;
 use interlock_import::{Draft, DraftColumn, Form, FormField, Kind};
-use interlock_record::Country;
 use interlock_tables::mask_identifiers;
 
 use super::edit::{ask, change, menu};
@@ -53,7 +52,7 @@ fn tables(form: &Form, columns: &[DraftColumn]) -> String {
     let mut table =
         Table::new(&["NO.", "FIELD", "COLUMN", SAMPLES]).right(&["NO."]).prose(&[SAMPLES]);
     for (number, field) in (1_usize..).zip(form.fields()) {
-        let mut start = [number.to_string(), wording(&field, form.country).0];
+        let mut start = [number.to_string(), field.label.text(Language::English)];
         if field.is_open || field.columns.is_empty() {
             let column = if field.is_open { OPEN } else { "none" };
             table.row(
@@ -77,7 +76,8 @@ async fn choose_columns(
     field: &FormField,
     columns: &[DraftColumn],
 ) -> Result<(), Failure> {
-    let (label, hint) = wording(field, form.country);
+    let label = field.label.text(Language::English);
+    let hint = field.hint.text(Language::English);
     let described = |it: &DraftColumn| match mask_identifiers(&it.title) {
         title if it.samples.is_empty() => title,
         title => format!("{title} ({})", samples(&it.samples)),
@@ -106,16 +106,4 @@ async fn choose_columns(
         form.choose(field.name, &chosen);
     }
     Ok(())
-}
-
-/// A field's label and explanation.
-fn wording(field: &FormField, country: Country) -> (String, String) {
-    let field = field.name.to_ascii_uppercase();
-    let (label, hint) = match country.number_name() {
-        Some(number) if field == "ID_NUMBER" => {
-            (msg!(ui_import_form_number, number), msg!(ui_import_form_agreed))
-        }
-        _ => (msg!(ui_import_field, field = field.clone()), msg!(ui_import_form_hint, field)),
-    };
-    (label.text(Language::English), hint.text(Language::English))
 }

@@ -210,12 +210,8 @@ impl fmt::Display for Screen<'_> {
             Ok(examples) => write_list(f, "With this map", examples),
             Err(error) => write_list(f, "No rows can be shown", format!("{error:#}").lines()),
         }?;
-        let titles: Vec<_> =
-            draft.telling_columns().map(|it| mask_identifiers(&it.title)).collect();
-        let warning = |caution: &str| {
-            msg!(ui_import_caution, caution, columns = titles.join(", ")).text(Language::English)
-        };
-        write_list(f, "Warnings", draft.cautions().into_iter().map(warning))
+        let cautions = draft.cautions(mask_identifiers);
+        write_list(f, "Warnings", cautions.iter().map(|it| it.text(Language::English)))
     }
 }
 

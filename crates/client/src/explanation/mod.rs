@@ -122,10 +122,11 @@ impl Explanation {
         zone: &TimeZone,
     ) -> Self {
         let rows = account.flags.iter().map(|flag| vec![flag]).collect();
-        Self::write(&Writer { account, details, rows, language, zone })
+        Self::write(&Writer { account, details, rows, lists: Lists::Full, language, zone })
     }
 
     /// As [`Self::with_details`], but each [period](group_periods) has one row, with the id of its last flag.
+    /// A long list of absent members is shortened.
     pub fn with_periods(
         account: &ExplanationView,
         details: &ExplanationDetails,
@@ -133,7 +134,7 @@ impl Explanation {
         zone: &TimeZone,
     ) -> Self {
         let rows = group_periods(&account.flags, &details.cures, |flag| flag);
-        Self::write(&Writer { account, details, rows, language, zone })
+        Self::write(&Writer { account, details, rows, lists: Lists::Shortened, language, zone })
     }
 
     fn write(writer: &Writer<'_>) -> Self {
@@ -152,11 +153,19 @@ impl Explanation {
 /// Shown in place of a missing value.
 const ABSENT: &str = "-";
 
+/// How long lists of members are written.
+#[derive(PartialEq, Eq)]
+enum Lists {
+    Full,
+    Shortened,
+}
+
 struct Writer<'a> {
     account: &'a ExplanationView,
     details: &'a ExplanationDetails,
     /// The flags of each numbered row. No row is empty.
     rows: Vec<Vec<&'a FlagView>>,
+    lists: Lists,
     language: Language,
     zone: &'a TimeZone,
 }

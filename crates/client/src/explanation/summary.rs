@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use interlock_i18n::{Message, msg};
 use interlock_record::{ActivityKind, Measure, Reason, Time};
 
-use super::{Writer, duration, name, partial_counts};
+use super::{Lists, Writer, duration, name, partial_counts};
 use crate::diagnostic;
 use crate::view::{
     ActivityView, AppliedBecause, DecisionView, EndingView, ExplanationView, Hint, Term,
@@ -144,6 +144,10 @@ impl Writer<'_> {
             }
             Hint::Held { flags } => msg!(explain_note_held, count = *flags),
             Hint::Degraded(verdict) => verdict.warning()?,
+            Hint::Unheard { members } if self.lists == Lists::Full => {
+                let members = members.iter().map(Message::verbatim);
+                msg!(explain_note_stale, members = Message::list(members, msg!(separator_items))?)
+            }
             Hint::Unheard { members } => msg!(explain_note_stale, members = member_list(members)?),
             Hint::UnreadableCharter(charter) => {
                 msg!(explain_note_upgrade, version = charter.version)

@@ -4,7 +4,7 @@ use interlock_record::{Reason, Severity};
 use interlock_wire::v1;
 
 use super::*;
-use crate::view::{ActKind, AppliedBecause, EndedBecause, Standing};
+use crate::view::{ActKind, AppliedBecause, EndedBecause, Hint, Standing};
 
 #[test]
 fn every_api_name_has_its_wording() {
@@ -76,6 +76,19 @@ fn a_clock_problem_is_translated_if_it_has_a_code() {
         let warning = explanation.clock_warning.expect(expected);
         assert!(warning.contains(expected), "{warning}");
     }
+}
+
+#[test]
+fn absent_members_are_shortened_only_with_periods() {
+    let mut account = ExplanationView::from(v1::ExplainResponse::default());
+    let members = ["bolt", "cord", "dune", "echo", "fern"].map(str::to_owned).into();
+    account.hints = vec![Hint::Unheard { members }];
+    let details = ExplanationDetails::default();
+
+    let full = Explanation::with_details(&account, &details, Language::English, &TimeZone::UTC);
+    assert!(full.notes[0].ends_with("bolt, cord, dune, echo, fern"), "{full:?}");
+    let short = Explanation::with_periods(&account, &details, Language::English, &TimeZone::UTC);
+    assert!(short.notes[0].contains("dune") && !short.notes[0].contains("echo"), "{short:?}");
 }
 
 /// The explanation in Chinese and in English, in the format of `Debug`.

@@ -13,6 +13,7 @@ use super::methods::customer;
 use super::{ANN, BOB, Office, PENDING, STRICT};
 use crate::approvals::{pending, reason};
 use crate::importing::person;
+use crate::program::terminal::{terminal, typing};
 
 pub(super) const LIST: &str =
     "loan import list.csv --as-of DAY --applied-measure LOCK --why monthly";
@@ -295,4 +296,26 @@ async fn the_undo_of_a_file_spares_and_does_not_count_what_a_backend_has_repeate
     office.done("backend", "activity record BOB --kind GRANTED --case-ref L-2");
     assert_eq!(office.done("wang", "activity import book.csv --undo --why wrong")["closed"], 1);
     assert_eq!(office.done("li", "activity import book.csv --dry-run")["known"], 1);
+}
+
+#[tokio::test]
+async fn a_person_hears_of_a_missing_reason_before_the_form() {
+    let office = Office::open("").await;
+    office.write("list.csv", &format!("loan,id_number,dpd\nL-1,{ANN},95\n"));
+    for (token, option, is_warned) in [
+        ("li", "", true),
+        ("li", "--why monthly", false),
+        ("li", "--dry-run", false),
+        ("backend", "", false),
+    ] {
+        let line = LIST.replace("DAY", &office.day).replace("--why monthly", option);
+        let words: Vec<_> = line.split_whitespace().chain(["--confirm-map"]).collect();
+        let mut command = terminal(&words);
+        command.current_dir(&office.acme().home);
+        command.env("INTERLOCK_TOKEN", &office.tokens[token]);
+        command.env("INTERLOCK_NODE", office.acme().api());
+        let shown = typing(command, "n\n").stdout;
+        let (before, _) = shown.split_once("Nothing has been imported yet").expect(&shown);
+        assert_eq!(before.contains("add --why"), is_warned, "{token} {option}: {shown}");
+    }
 }

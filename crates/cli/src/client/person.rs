@@ -1,7 +1,7 @@
 //! Who does something and why.
 
 use clap::Args;
-use interlock_client::Client;
+use interlock_client::{Client, v1};
 
 /// Who does it and why: both go into the node's audit log.
 #[derive(Debug, Clone, Args)]
@@ -42,6 +42,15 @@ pub(crate) struct ReasonArgs {
 }
 
 impl ReasonArgs {
+    /// Whether the caller has a person's token, and gives no reason.
+    pub(crate) async fn is_missing(&self, node: &Client) -> bool {
+        if self.why.is_some() {
+            return false;
+        }
+        let caller = node.call(&v1::GetCallerRequest {}).await;
+        caller.ok().and_then(|it| it.token).is_some_and(|it| !it.person.is_empty())
+    }
+
     /// A client that sends the reason with each call.
     pub(crate) fn attach(&self, node: &Client) -> Client {
         node.with_reason(self.why.as_deref().unwrap_or_default())

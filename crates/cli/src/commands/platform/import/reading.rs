@@ -72,6 +72,10 @@ impl ImportArgs {
         {
             drop(result);
             let (node, name) = (node?, self.file.display().to_string());
+            // This is only a warning, because a list that changes nothing needs no reason.
+            if !self.dry_run && !reading.is_undo && self.reason.is_missing(&node).await {
+                say("warning: you can confirm the map, but importing needs a reason: add --why");
+            }
             let examples = async |map: &Map| preview(read(map).map_err(failure)?, &node).await;
             let as_of = reading.as_of.as_deref();
             let list = confirmation::List { name: &name, source: &source, kind, as_of };

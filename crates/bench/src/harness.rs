@@ -211,6 +211,11 @@ impl Measured {
         self.with_cpu(self.row(name, unit, |round| 1e6 / round.server_cpu.unwrap_or(f64::NAN)))
     }
 
+    /// The server's CPU time per operation.
+    pub(crate) fn cpu(&self, name: impl Into<String>) -> Row {
+        self.row(name, "µs", |round| round.server_cpu.unwrap_or(f64::NAN))
+    }
+
     /// The server's CPU time for a whole turn.
     pub(crate) fn cpu_per_turn(&self, name: impl Into<String>) -> Row {
         self.row(name, "CPU ms", |round| {

@@ -70,9 +70,12 @@ impl ReleaseComparison {
                 load.case(&sites[1], &nodes[1], self.subjects).await?,
             ];
             let [this, other] = schedule.compare(cases).await?;
-            let other = load.row(&other, "  floor: the other program");
-            let (name, aim) = load.describe();
-            rows.extend([load.row(&this, name).beside(&other).aim(aim), other]);
+            let floor = load.row(&other, "  floor: the other program");
+            rows.extend([load.row(&this, load.name()).beside(&floor), floor]);
+            if load != Load::Start {
+                let [cpu, other_cpu] = [this, other].map(|measured| measured.cpu("  CPU time"));
+                rows.push(cpu.beside(&other_cpu).aim("<= 1.1"));
+            }
             for (node, site) in nodes.into_iter().zip(sites) {
                 check_delivery(&node).await?;
                 drop(node);
@@ -84,20 +87,19 @@ impl ReleaseComparison {
 }
 
 impl Load {
-    /// Its name and its target.
-    const fn describe(self) -> (&'static str, &'static str) {
+    const fn name(self) -> &'static str {
         match self {
-            Self::Lookups => ("streamed look-ups", ""),
-            Self::Peppers => ("streamed look-ups, two peppers", ""),
-            Self::Customers => ("streamed look-ups of flagged customers", ""),
-            Self::Flags => ("flags, 256 callers", ""),
-            Self::Batches => ("flags in batches", ""),
-            Self::History => ("flags in batches, six per borrower", ""),
-            Self::Applications => ("applications, 256 callers", ""),
-            Self::Loans => ("loan reports in batches", ">= 2.5 of 0.2.0"),
-            Self::Ingest => ("ingest with timers", ">= 2.5 of 0.2.0"),
-            Self::Import => ("customers import", ">= 5 of 0.2.0"),
-            Self::Start => ("from start to first answer", "<= 1"),
+            Self::Lookups => "streamed look-ups",
+            Self::Peppers => "streamed look-ups, two peppers",
+            Self::Customers => "streamed look-ups of flagged customers",
+            Self::Flags => "flags, 256 callers",
+            Self::Batches => "flags in batches",
+            Self::History => "flags in batches, six per borrower",
+            Self::Applications => "applications, 256 callers",
+            Self::Loans => "loan reports in batches",
+            Self::Ingest => "ingest with timers",
+            Self::Import => "customers import",
+            Self::Start => "from start to first answer",
         }
     }
 

@@ -15,7 +15,7 @@ use super::directory::MANIFEST;
 use super::source::cores;
 
 /// The earlier releases that compute the same `rows.csv` from the same inputs.
-const RESUMABLE_VERSIONS: [&str; 1] = ["0.3.0"];
+const RESUMABLE_VERSIONS: [&str; 2] = ["0.3.0", "0.4.0"];
 
 /// What results were made of, and where.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

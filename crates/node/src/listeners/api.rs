@@ -14,6 +14,7 @@ use super::connections::ApiListener;
 use super::counted_calls::Gate;
 use super::encrypted::{ApiCertificate, TlsIncoming, acceptor};
 use super::path_authority::PathAuthority;
+use super::reflection;
 use crate::cluster::ClusterService;
 use crate::config::ApiConfig;
 use crate::readiness::clock_watch::watch_clock;
@@ -34,7 +35,7 @@ pub(super) async fn serve(
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<Option<Arc<ApiCertificate>>> {
     let mut certificate = None;
-    let routes = routes(handles, listeners).await?.prepare();
+    let routes = routes(handles, listeners).await.prepare();
     let count = usize::from(config.listen.is_some()) + usize::from(config.socket.is_some());
     let most = OpenFiles::of_this_process().api_connections(config.max_connections, count);
     let readiness = handles.read.readiness.clone();
@@ -84,7 +85,7 @@ pub(super) async fn serve(
     Ok(certificate)
 }
 
-async fn routes(handles: &NodeHandles, listeners: &mut JoinSet<()>) -> anyhow::Result<Routes> {
+async fn routes(handles: &NodeHandles, listeners: &mut JoinSet<()>) -> Routes {
     let (health, health_service) = tonic_health::server::health_reporter();
     let (readiness, shutdown) = (handles.read.readiness.clone(), handles.read.shutdown.clone());
     let verdict = readiness.verdict();
@@ -100,21 +101,7 @@ async fn routes(handles: &NodeHandles, listeners: &mut JoinSet<()>) -> anyhow::R
     let mut routes = handles.member_routes();
     routes
         .add_service(ClusterServer::new(ClusterService(handles.cluster.clone())))
-        .add_service(health_service)
-        .add_service(reflection().build_v1()?)
-        // Many tools know nothing newer.
-        .add_service(reflection().build_v1alpha()?);
-    Ok(routes.routes())
-}
-
-/// What tools can ask about the services.
-fn reflection() -> tonic_reflection::server::Builder<'static> {
-    let builder = tonic_reflection::server::Builder::configure()
-        .register_encoded_file_descriptor_set(interlock_wire::DESCRIPTORS)
-        .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET);
-    // The descriptors also have the protocol between nodes, which is not served here.
-    let served = probes::BORROWER_SERVICES.into_iter().chain(probes::OPERATOR_SERVICES);
-    served
-        .chain(["grpc.health.v1.Health"])
-        .fold(builder, tonic_reflection::server::Builder::with_service_name)
+        .add_service(health_service);
+    reflection::add_services(&mut routes);
+    routes.routes()
 }

@@ -8,6 +8,7 @@ pub(crate) mod encrypted;
 mod json;
 mod path_authority;
 mod peers;
+mod reflection;
 mod server;
 mod siblings;
 mod silent_stream;

@@ -245,7 +245,6 @@ fn a_sweep_completes_each_file_and_discards_those_of_another_sweep() {
     }
     assert_eq!(workspace.json(sweep), points);
     set_version("0.4.0");
-    set_version("0.4.0");
     workspace.write(&names[3], &whole[3][..whole[3].len() - 9]);
     assert_eq!(workspace.json(sweep), points);
     assert_eq!(texts(), whole);

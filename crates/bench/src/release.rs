@@ -71,10 +71,12 @@ impl ReleaseComparison {
             ];
             let [this, other] = schedule.compare(cases).await?;
             let floor = load.row(&other, "  floor: the other program");
-            rows.extend([load.row(&this, load.name()).beside(&floor), floor]);
-            if load != Load::Start {
+            let row = load.row(&this, load.name()).beside(&floor);
+            if load == Load::Start {
+                rows.extend([row.aim("<= 1"), floor]);
+            } else {
                 let [cpu, other_cpu] = [this, other].map(|measured| measured.cpu("  CPU time"));
-                rows.push(cpu.beside(&other_cpu).aim("<= 1.1"));
+                rows.extend([row, floor, cpu.beside(&other_cpu).aim("<= 1.1")]);
             }
             for (node, site) in nodes.into_iter().zip(sites) {
                 check_delivery(&node).await?;

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import random
+import threading
 from collections.abc import AsyncIterator, Iterator
-from contextlib import closing
+from contextlib import closing, suppress
 from datetime import datetime, timezone
 from typing import Any, Callable
 from uuid import UUID
@@ -13,9 +14,10 @@ import pytest
 from accounts import Accounts
 from databases import Connect, break_connections
 from fake_node import Decisions, FakeNode
+from interlock_client.v1 import platform_pb2
 from poll import until
 
-from interlock_client import Client, CustomerRef, Follower, Measure, Mirror, StaleMirror, State, Tables
+from interlock_client import Client, CustomerRef, Follower, InterlockError, Measure, Mirror, StaleMirror, State, Tables
 from interlock_client.follower_store import FollowerStore, Overtaken
 from interlock_client.mirror import MirrorRow
 
@@ -117,6 +119,34 @@ def test_whatever_breaks_the_mirror_becomes_right(
     for follower in followers:
         follower.stop()
     accounts.check()
+
+
+def test_a_stream_that_opens_while_the_node_stops_ends(node: FakeNode) -> None:
+    """With gRPC's transparent retries, such a stream occasionally blocks its reader forever."""
+    is_stopped = threading.Event()
+
+    def read_streams(client: Client, has_read: threading.Event) -> None:
+        while not is_stopped.is_set():
+            with suppress(InterlockError):
+                client._watch(platform_pb2.WatchDecisionsRequest()).next()
+            has_read.set()
+
+    for _ in range(50):
+        # A new client connects without a back-off.
+        client, has_read = Client(node.target), threading.Event()
+        readers = [threading.Thread(target=read_streams, args=(client, has_read), daemon=True) for _ in range(8)]
+        is_stopped.clear()
+        for reader in readers:
+            reader.start()
+        assert has_read.wait(30)
+        node.stop()
+        is_stopped.set()
+        for reader in readers:
+            reader.join(30)
+            assert not reader.is_alive()
+        # Not in a `with` block, because closing would wait for a blocked stream.
+        client.close()
+        node.start()
 
 
 def test_a_follower_that_was_overtaken_writes_nothing(connect: Connect) -> None:

@@ -29,6 +29,9 @@ _OPTIONS: tuple[tuple[str, int | str], ...] = (
     # By default it pings only once a minute after two pings without sending data, as on an idle stream.
     ("grpc.http2.max_pings_without_data", 0),
     ("grpc.max_receive_message_length", 64 << 20),
+    # The client retries by itself. If gRPC retries a stream that opens while the node stops, it can lose the pending
+    # read, which then blocks forever, even after a cancellation (seen with grpcio 1.86).
+    ("grpc.enable_retries", 0),
     # Each client has a connection of its own, and closes it alone.
     ("grpc.use_local_subchannel_pool", 1),
 )

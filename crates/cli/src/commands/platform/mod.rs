@@ -11,6 +11,7 @@ mod flag;
 pub(super) mod import;
 mod loan;
 mod local_counter;
+mod local_runtime;
 mod lookup;
 mod watch;
 

@@ -8,16 +8,13 @@ mod story;
 
 use std::pin::pin;
 
-use anyhow::Context as _;
 use clap::Args;
 use interlock_i18n::Language;
 use interlock_node::system::clock::Clock;
-use interlock_node::system::{hardening, open_files};
 
 use self::consortium::{Consortium, Members, PerLender};
 use self::story::Story;
-use super::dev::stop_signal;
-use crate::commands::operator::node::log_to_stderr;
+use super::local_runtime::{self, stop_signal};
 use crate::commands::simulation::policy::show::Sample;
 use crate::exit::Exit;
 use crate::language;
@@ -56,15 +53,11 @@ pub(crate) struct Demo {
 
 impl Demo {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        log_to_stderr("error");
-        hardening::guard_panic_messages();
-        open_files::raise_limit().context("cannot raise the limit of open files")?;
-        let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-        runtime.context("cannot start the nodes' threads")?.block_on(self.show(output))
+        local_runtime::block_on(self.show(output))
     }
 
     async fn show(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let mut stop = pin!(stop_signal().context("cannot wait for signals")?);
+        let mut stop = pin!(stop_signal()?);
         let language = self.lang.unwrap_or_else(language::of_environment);
         if self.console {
             console::run(language, self.seed, stop, output).await?;

@@ -15,13 +15,11 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::pin::pin;
 
-use anyhow::{Context as _, anyhow};
+use anyhow::anyhow;
 use clap::Args;
-use interlock_node::system::{hardening, open_files};
 use interlock_record::Country;
-use tokio::signal::unix::{SignalKind, signal};
 
-use crate::commands::operator::node::log_to_stderr;
+use super::local_runtime::{self, stop_signal};
 use crate::exit::Exit;
 use crate::founding::console;
 use crate::output::Output;
@@ -70,15 +68,11 @@ pub(crate) struct Dev {
 
 impl Dev {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        log_to_stderr("error");
-        hardening::guard_panic_messages();
-        open_files::raise_limit().context("cannot raise the limit of open files")?;
-        let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-        runtime.context("cannot start the nodes' threads")?.block_on(self.serve(output))
+        local_runtime::block_on(self.serve(output))
     }
 
     async fn serve(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let mut stop = pin!(stop_signal().context("cannot wait for signals")?);
+        let mut stop = pin!(stop_signal()?);
         let mode = if self.production { Mode::Production } else { Mode::Lenient };
         let mut home = tokio::select! {
             biased;
@@ -129,18 +123,4 @@ async fn simulate(home: &Home, output: &mut Output) -> anyhow::Error {
         },
         Err(error) => error,
     }
-}
-
-/// Done once the process is asked to end, also by a terminal that is closed.
-pub(in crate::commands::platform) fn stop_signal() -> std::io::Result<impl Future<Output = ()>> {
-    let mut terminate = signal(SignalKind::terminate())?;
-    let mut interrupt = signal(SignalKind::interrupt())?;
-    let mut hangup = signal(SignalKind::hangup())?;
-    Ok(async move {
-        tokio::select! {
-            _ = terminate.recv() => {}
-            _ = interrupt.recv() => {}
-            _ = hangup.recv() => {}
-        }
-    })
 }

@@ -4,17 +4,15 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::Term;
-use interlock_record::{Measure, hex};
+use interlock_report::person::Lookup;
 use interlock_wire::{timestamp, v1};
-use serde::Serialize;
 
 use crate::client::{BorrowerArgs, NodeArgs};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, printable};
 use crate::screen;
-use crate::times::{self, LocalTime, Moment};
-use crate::view::{or_dash, short, time};
+use crate::times::{self, Moment};
+use crate::view::{Render, short, time_or_dash};
 
 /// Export the look-up log: who was looked up, when, by whom and why.
 ///
@@ -41,17 +39,6 @@ pub(crate) struct LookupLog {
     node: NodeArgs,
 }
 
-#[derive(Debug, Serialize)]
-struct Row {
-    at: Option<LocalTime>,
-    /// The token's name; empty: none was needed.
-    caller: String,
-    purpose: String,
-    consent: String,
-    subject: String,
-    apply: Term<Measure>,
-}
-
 impl LookupLog {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let borrower = self.subject.optional()?;
@@ -71,7 +58,7 @@ impl LookupLog {
             missing.extend(part.missing_nodes);
             is_empty &= part.lookups.is_empty();
             for lookup in part.lookups {
-                output.result(&Row::from(lookup))?;
+                output.result(&Lookup::from(lookup).shown())?;
             }
         }
         if !missing.is_empty() {
@@ -88,27 +75,14 @@ impl LookupLog {
     }
 }
 
-impl From<v1::LoggedLookup> for Row {
-    fn from(lookup: v1::LoggedLookup) -> Self {
-        Self {
-            at: time(lookup.at),
-            caller: lookup.caller,
-            purpose: lookup.purpose,
-            consent: lookup.consent,
-            subject: hex(&lookup.subject),
-            apply: Term::<Measure>::from_wire(lookup.apply),
-        }
-    }
-}
-
-impl fmt::Display for Row {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for Lookup {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { at, caller, purpose, consent, subject, apply } = self;
         let shown = |text: &str| if text.is_empty() { "-".to_owned() } else { printable(text) };
         write!(
             f,
             "{}  {}  {apply:<12}  {}  {}  {}",
-            or_dash(at.as_ref()),
+            time_or_dash(*at),
             short(subject),
             shown(caller),
             shown(purpose),

@@ -11,7 +11,7 @@ use interlock_client::view::{
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, PersonArgs};
+use crate::client::{NodeArgs, PageArgs, PersonArgs};
 use crate::consent;
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted, printable};
@@ -27,12 +27,8 @@ Example:
 pub(crate) struct Approvals {
     /// Only this request, with all of its items and the effect that it would have now.
     id: Option<u64>,
-    /// Maximum number of results.
-    #[arg(long, value_name = "1..1000", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000))]
-    limit: u32,
-    /// Continue from this page token.
-    #[arg(long, value_name = "PAGE", default_value = "")]
-    page: String,
+    #[command(flatten)]
+    page: PageArgs,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -95,8 +91,8 @@ struct Pending {
 impl Approvals {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let request = v1::ListApprovalsRequest {
-            limit: self.limit,
-            page: self.page,
+            limit: self.page.limit,
+            page: self.page.page,
             id: self.id.unwrap_or(0),
             borrower: None,
             with_effects: false,

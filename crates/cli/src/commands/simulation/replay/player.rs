@@ -9,6 +9,7 @@ use interlock_client::{Client, Error, Rpc, identifier};
 use interlock_record::{CureKind, IdType, Reason, Time, WithdrawCause};
 use interlock_sim::events::{Event, Op};
 use interlock_wire::v1::{self, StatementEffect};
+use serde::Serialize;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tonic::{Code, Status};
@@ -50,8 +51,8 @@ pub(super) struct RunSettings {
     pub progress: ProgressBar,
 }
 
-/// What was sent.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+/// What was sent. The fields are part of the JSON report.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub(super) struct Sent {
     pub flags: u64,
     pub withdrawals: u64,

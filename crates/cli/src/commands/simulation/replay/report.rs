@@ -17,15 +17,8 @@ pub(super) struct Report {
     pub nodes: usize,
     pub issuers: usize,
     pub events: u64,
-    pub flags: u64,
-    pub withdrawals: u64,
-    pub cures: u64,
-    /// Withdrawals of flags that were not raised in this file.
-    pub ignored: u64,
-    /// Flags that the breaker holds: they exceed a quota.
-    pub held: u64,
-    /// Flags that were not written, since others stand, or that count for nothing.
-    pub without_effect: u64,
+    #[serde(flatten)]
+    pub sent: Sent,
     pub subjects: usize,
     /// How many subjects are at each measure in the end, the gravest first.
     pub subjects_at: Vec<(Measure, u64)>,
@@ -67,12 +60,7 @@ impl Report {
             nodes: locks.len(),
             issuers: 0,
             events: 0,
-            flags: sent.flags,
-            withdrawals: sent.withdrawals,
-            cures: sent.cures,
-            ignored: sent.ignored,
-            held: sent.held,
-            without_effect: sent.without_effect,
+            sent,
             subjects: 0,
             subjects_at: outcome.subjects_at.into_iter().rev().collect(),
             sending_ms,
@@ -144,19 +132,20 @@ impl fmt::Display for Report {
             tallied(self.issuers, "issuer"),
             tallied(self.nodes, "node")
         )?;
-        writeln!(f, "flags              {}", self.flags)?;
-        if self.held > 0 {
-            writeln!(f, "  held             {} (over a quota: interlock breaker list)", self.held)?;
+        let sent = &self.sent;
+        writeln!(f, "flags              {}", sent.flags)?;
+        if sent.held > 0 {
+            writeln!(f, "  held             {} (over a quota: interlock breaker list)", sent.held)?;
         }
-        if self.without_effect > 0 {
-            writeln!(f, "  without effect   {}", self.without_effect)?;
+        if sent.without_effect > 0 {
+            writeln!(f, "  without effect   {}", sent.without_effect)?;
         }
-        writeln!(f, "withdrawals        {}", self.withdrawals)?;
-        if self.cures > 0 {
-            writeln!(f, "cures              {}", self.cures)?;
+        writeln!(f, "withdrawals        {}", sent.withdrawals)?;
+        if sent.cures > 0 {
+            writeln!(f, "cures              {}", sent.cures)?;
         }
-        if self.ignored > 0 {
-            writeln!(f, "ignored            {} (del without a flag)", self.ignored)?;
+        if sent.ignored > 0 {
+            writeln!(f, "ignored            {} (del without a flag)", sent.ignored)?;
         }
         writeln!(f, "subjects           {}", self.subjects)?;
         for (measure, subjects) in &self.subjects_at {

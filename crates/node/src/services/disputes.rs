@@ -9,8 +9,8 @@ use interlock_engine::replica::{
     DisputeRole, SubjectEvidence, WriteWarning, own_case_number, subject_evidence, subject_of,
 };
 use interlock_engine::timeline::{
-    DisputeScope, Disputes, EvaluationContext, FlagDispute, FlagStatus, Perspective, dispute_of,
-    explain, scored_arrears,
+    DisputeScope, Disputes, EvaluationContext, FlagDispute, FlagStatus, dispute_of, explain,
+    scored_arrears,
 };
 use interlock_record::{
     CureKind, Dispute, DisputeGround, Outcome, Position, Statement, StatementId, SubjectTag, Time,
@@ -400,11 +400,7 @@ fn other_cases(
         return Ok(Vec::new());
     }
     let charters = context.charters.now();
-    let setting = EvaluationContext {
-        policies: charters.policies(),
-        members: charters.member_ids(),
-        view: Perspective::Member(context.me),
-    };
+    let setting = EvaluationContext::member(context.me, charters.policies(), &charters);
     let accounts = explain(&setting, &known.evidence, at).flags;
     let (flags, named) = (&known.evidence.flags, &known.evidence.flags[named]);
     let others = flags.iter().zip(accounts).enumerate().filter(|(_, (flag, account))| {

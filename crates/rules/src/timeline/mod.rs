@@ -63,6 +63,11 @@ impl<'a> EvaluationContext<'a> {
         let (policies, members) = (charters.policies(), charters.member_ids());
         Self { policies, members, view: Perspective::Consortium }
     }
+
+    /// One member's view, under policies that may include its own settings.
+    pub const fn member(member: MemberId, policies: &'a Schedule, charters: &'a Charters) -> Self {
+        Self { policies, members: charters.member_ids(), view: Perspective::Member(member) }
+    }
 }
 
 /// Who asks for a decision.

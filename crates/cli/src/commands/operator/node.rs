@@ -183,7 +183,7 @@ pub(super) fn bad_input(error: &anyhow::Error) -> anyhow::Error {
 }
 
 /// Keeps what is in memory there, before any key is read, and allows as many open files as possible.
-pub(super) fn harden(allow_core_dumps: bool) -> anyhow::Result<()> {
+pub(in crate::commands) fn harden(allow_core_dumps: bool) -> anyhow::Result<()> {
     hardening::guard_panic_messages();
     if let Err(error) = open_files::raise_limit() {
         tracing::warn!(%error, "cannot raise the limit of open files");

@@ -10,14 +10,13 @@ use interlock_client::NodeAddress;
 use interlock_console::{Config, Error, Transport};
 use interlock_i18n::Language;
 use interlock_node::runtime::service_manager;
-use interlock_node::system::{hardening, open_files};
 use interlock_oidc::{Provider, RelyingParty};
 use interlock_outbound::Proxy;
 use interlock_record::Span;
 use serde::Serialize;
 
 use crate::client::{NODE_OPTION, connect_anonymously, duration};
-use crate::commands::operator::node::{log_to_stderr, stop_signal};
+use crate::commands::operator::node::{harden, log_to_stderr, stop_signal};
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::language;
@@ -118,10 +117,7 @@ struct Listening {
 impl Console {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         log_to_stderr("info");
-        hardening::guard_panic_messages();
-        if let Err(error) = open_files::raise_limit() {
-            tracing::warn!(%error, "cannot raise the limit of open files");
-        }
+        harden(false)?;
         let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
         runtime.context("cannot start the console's threads")?.block_on(self.serve(output))
     }

@@ -4,7 +4,7 @@ use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{CheckRow, StatementRow};
 use interlock_engine::ledger::{Column, LedgerError};
 use interlock_engine::local::{Mode, Profile};
-use interlock_engine::timeline::{EvaluationContext, Perspective, activity_accounts, timeline};
+use interlock_engine::timeline::{EvaluationContext, activity_accounts, timeline};
 use interlock_record::{Measure, StatementId, SubjectTag, Time};
 use interlock_wire::v1;
 use prost::Message as _;
@@ -30,11 +30,7 @@ pub(super) fn feed_findings(
     at: Time,
 ) -> Result<FeedFindings, LedgerError> {
     let (charters, own_view) = (node.charters.now(), node.own_view());
-    let setting = EvaluationContext {
-        policies: &own_view.policies,
-        members: charters.member_ids(),
-        view: Perspective::Member(node.me),
-    };
+    let setting = EvaluationContext::member(node.me, &own_view.policies, &charters);
     let mut found = FeedFindings { own_measure: Some(Measure::None), ..FeedFindings::default() };
     for rows in &profile.tags {
         let known = &evidence[&rows.tag];

@@ -8,8 +8,7 @@ use interlock_engine::ledger::rows::{DecisionRow, measure};
 use interlock_engine::local::{PrincipalReason, Reports};
 use interlock_engine::replica::{DisputeRole, SubjectEvidence, disputes_resume_at, ending};
 use interlock_engine::timeline::{
-    ActivityAccount, Coverage, EvaluationContext, Perspective, attributes, dispute_of,
-    scored_arrears,
+    ActivityAccount, Coverage, EvaluationContext, attributes, dispute_of, scored_arrears,
 };
 use interlock_record::{IdType, Measure, MemberId, Outcome, Position, Span, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
@@ -35,12 +34,7 @@ impl ReadContext {
         at: Time,
     ) -> Result<v1::BorrowerPart, LedgerError> {
         let (charters, view) = (self.charters.now(), self.own_view());
-        let members = charters.member_ids();
-        let setting = EvaluationContext {
-            policies: &view.policies,
-            members,
-            view: Perspective::Member(self.me),
-        };
+        let setting = EvaluationContext::member(self.me, &view.policies, &charters);
         let known: Vec<_> = person.tags.iter().map(|tag| &all[&tag.rows.tag]).collect();
         let mut reports = Reports::new(&setting, self.me, at);
         for (tag, known) in person.tags.iter().zip(&known) {

@@ -9,7 +9,7 @@ use interlock_engine::replica::{Ending, MILDEST_RESTRICTION, subject_evidence};
 use interlock_engine::results::{
     BadLoanCriteria, LenderResults, LoanOutcome, LoanPerformance, LoanTotal,
 };
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
+use interlock_engine::timeline::{EvaluationContext, timeline};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::{Violations, time, timestamp, v1};
 use tonic::Status;
@@ -146,11 +146,7 @@ async fn count_wrongful(
 fn read_wrongful(context: &ReadContext, counts: &mut WrongfulCounts) -> Option<Found<Part>> {
     let (subject, ending, lifted_at) = counts.uncounted.pop()?;
     let (charters, own_view) = (context.charters.now(), context.own_view());
-    let setting = EvaluationContext {
-        policies: &own_view.policies,
-        members: charters.member_ids(),
-        view: Perspective::Member(context.me),
-    };
+    let setting = EvaluationContext::member(context.me, &own_view.policies, &charters);
     let known = subject_evidence(&context.store, &charters, subject);
     Some(known.map(|known| {
         let mistake = known.statements.iter().find(|it| Some(it.id) == ending.flag);

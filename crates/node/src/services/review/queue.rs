@@ -5,7 +5,7 @@ use interlock_engine::ledger::{
     Column, KEYS_END, Ledger as _, LedgerError, timer_key, timer_of_key,
 };
 use interlock_engine::replica::subject_evidence;
-use interlock_engine::timeline::{EvaluationContext, Perspective, explain};
+use interlock_engine::timeline::{EvaluationContext, explain};
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_store::Store;
 use interlock_wire::{Violations, timestamp, v1};
@@ -131,12 +131,7 @@ fn queue_item(
     let local = context.row::<LocalRow>(subject)?.unwrap_or_default();
     let scope: ScopeRow = decided.own.or(decided.consortium).unwrap_or_default();
     let view = context.own_view();
-    let members = charters.member_ids();
-    let setting = EvaluationContext {
-        policies: &view.policies,
-        members,
-        view: Perspective::Member(context.me),
-    };
+    let setting = EvaluationContext::member(context.me, &view.policies, &charters);
     let explanation = explain(&setting, &known.evidence, at);
     let mut flags = responses::flag_accounts(&known, &explanation.flags, view.policies.at(at), at);
     context.show_cases(subject, &mut flags)?;

@@ -3,16 +3,20 @@
 use futures_util::future::join_all;
 use interlock_node::system::clock::now;
 use interlock_record::hex;
+use interlock_wire::counter::call_request::Operation;
+use interlock_wire::counter::update::Action;
+use interlock_wire::counter::{Put, Update};
 use interlock_wire::v1::{self, IdType, Measure};
 use serde_json::json;
 
 use super::checks::{exported, letter};
 use super::losses::{database, has_copied};
+use super::members::Caller;
 use super::replays::import;
 use super::ring_evidence::access_report;
 use super::{
-    Backing, Rig, about, application, borrower, check, counts, found, identifier, on_both_stores,
-    report,
+    Backing, Rig, about, all_sent, application, borrower, check, counts, found, identifier,
+    on_both_stores, report,
 };
 use crate::approvals::owner;
 use crate::eventually;
@@ -150,6 +154,32 @@ async fn drawdown_checks_leave_a_fifth_of_the_budget(backing: Backing) {
         check(acme, who, &[]).await;
     }
     assert_eq!(super::refusal(acme).await, "COUNTER_BUDGET_USED");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_loan_that_has_ended_without_its_node_is_not_taken_for_an_outage() {
+    let rig = Rig::new(found(2), Backing::Memory).stepped().run().await;
+    let acme = rig.node(0);
+    has_copied(acme).await;
+    report(acme, 2, "CURRENT");
+    ask(acme, drawdown(2, &[])).await.expect("the loan runs");
+
+    // This stands for another node of acme's cluster.
+    let sibling = Box::pin(Caller::connect(&rig, 0)).await;
+    let page = Box::pin(sibling.try_call(Operation::CopyFrom(Vec::new()))).await.expect("a page");
+    let id = page.copies.expect("copies").entries[0].read().expect("the loan").id;
+    let updates = vec![Update { id, action: Some(Action::Erase(true)), queued_at: 0 }];
+    let erase = Operation::Put(Put { updates, ..Put::default() });
+    Box::pin(sibling.try_call(erase)).await.expect("it is erased");
+    assert_eq!(ask(acme, drawdown(2, &[])).await.expect_err("it is erased"), "NO_SUCH_ENTRY");
+
+    // Only the counter's clock moves, so the node's copy never shows that the dispute has lapsed.
+    report(acme, 1, "CURRENT");
+    all_sent(acme).await;
+    about(rig.node(1), 1, "activity dispute --kind GRANTED");
+    ask(acme, drawdown(1, &[])).await.expect("a disputed loan runs");
+    rig.wait_days(20);
+    assert_eq!(ask(acme, drawdown(1, &[])).await.expect_err("it has lapsed"), "NO_SUCH_ENTRY");
 }
 
 #[tokio::test(flavor = "multi_thread")]

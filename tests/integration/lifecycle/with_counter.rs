@@ -62,6 +62,19 @@ async fn leaving_out_unchanged_reports_changes_no_count() {
     .await;
 }
 
+#[tokio::test]
+async fn a_loan_allows_no_drawdown_after_an_unanswered_dispute() {
+    let loan = Loan(Acme, Ann, 1);
+    regressions::check(&[
+        Op::UseCounter,
+        Op::Grant(loan),
+        Op::DisputeActivity(Bolt, Ann),
+        Op::WaitDays(20),
+        Op::Report(loan, Status::Overdue(29)),
+    ])
+    .await;
+}
+
 mod ci {
     use super::*;
 

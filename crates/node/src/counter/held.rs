@@ -7,15 +7,16 @@ use interlock_engine::ledger::rows::LoanRow;
 use interlock_engine::ledger::{Ledger, LedgerError, loan_key};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{Copies, Entry, EntryCopy, Ids, MAX_BATCH, Put, Update};
+use interlock_wire::counter::{Copies, Entry, EntryCopy, Expiry, Ids, MAX_BATCH, Put, Update};
 use interlock_wire::v1::ActivityKind;
 use prost::Message as _;
+use tokio::time::timeout;
 use tonic::Status;
 
 use super::buffer::CopyBuffer;
 use super::copies::{CopyDraft, MAX_COPIES_BYTES};
 use super::keys::tags;
-use super::{Counter, CounterContext};
+use super::{Counter, CounterContext, unavailable};
 use crate::storage::reads::read_for_stream;
 
 impl Counter {
@@ -50,6 +51,31 @@ impl Counter {
             }
         }
         Ok(false)
+    }
+
+    /// Whether this node has a copy of one of these entries that still runs. Also asks the counter, because
+    /// a copy may lack a dispute or a deletion. Waits no longer than a check does.
+    pub(crate) async fn is_any_running(
+        &self,
+        node: &CounterContext,
+        ids: &[Vec<u8>],
+    ) -> Result<bool, Status> {
+        let held = self.held(node, ids).await?;
+        if held.entries.is_empty() {
+            return Ok(false);
+        }
+        let get = Operation::Get(Ids { ids: ids.to_vec(), with_tombstones: true });
+        let found = timeout(self.config.timeout(), self.call(node, get))
+            .await
+            .map_err(|_| unavailable("the counter has not answered in time"))??;
+        let copies = held.entries.iter().filter_map(EntryCopy::read);
+        Ok(copies.filter(|it| ids.contains(&it.id)).any(|copy| {
+            let stored = found.entries.iter().find(|it| it.id == copy.id);
+            let entry = stored.map(|it| it.merged(&copy)).unwrap_or(copy);
+            entry.is_running(found.at)
+                && found.at < Expiry::new([]).of(&entry)
+                && !found.tombstones.iter().any(|it| it.deletes(&entry))
+        }))
     }
 
     /// Gets entries, after resending those of which the counter has an older state than this node.

@@ -3,9 +3,7 @@
 use interlock_engine::local::{IdentifierTags, Profile};
 use interlock_record::{ActivityKind, SubjectTag};
 use interlock_wire::counter::call_request::Operation;
-use interlock_wire::counter::{
-    CallResponse, Drawdown, EntryCopy, Expiry, Identifier, MAX_IDENTIFIERS, Person,
-};
+use interlock_wire::counter::{CallResponse, Drawdown, Identifier, MAX_IDENTIFIERS, Person};
 use tonic::{Code, Status};
 
 use super::super::drawdown::{no_running_loan, personal_tags, reported_borrower};
@@ -49,15 +47,7 @@ impl CounterSharing<'_> {
             sent?;
         }
 
-        let now = self.node.now().micros();
-        let held = self.counter.held(context, &drawdown.loan_ids).await?;
-        let mut copies = held.entries.iter().filter_map(EntryCopy::read);
-        let is_lost = copies.any(|it| {
-            drawdown.loan_ids.contains(&it.id)
-                && it.is_running(now)
-                && now < Expiry::new([]).of(&it)
-        });
-        Err(if is_lost {
+        Err(if self.counter.is_any_running(context, &drawdown.loan_ids).await? {
             unavailable("the counter lacks this loan until the node has sent it again")
         } else {
             no_running_loan()

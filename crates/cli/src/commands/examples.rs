@@ -104,6 +104,23 @@ mod tests {
     }
 
     #[test]
+    fn examples_give_the_purpose_and_consent_that_production_requires() {
+        let mut left = vec![Cli::command()];
+        while let Some(command) = left.pop() {
+            left.extend(command.get_subcommands().cloned());
+            let has_consent = command.get_arguments().any(|it| it.get_id() == "consent");
+            // Explanations need neither.
+            if has_consent && command.get_name() != "explain" {
+                let help = command.get_after_help().expect("an example").to_string();
+                let examples = help.split("\n\n").find_map(|it| it.strip_prefix("Example:\n"));
+                for line in read(examples.expect("an example")) {
+                    assert!(line.contains("--purpose") && line.contains("--consent"), "{line}");
+                }
+            }
+        }
+    }
+
+    #[test]
     fn every_example_can_be_copied_from_a_terminal() {
         let shown = with_whole_lines(Cli::command(), Some(80)).term_width(80);
         let mut left = vec![(shown, Cli::command())];

@@ -33,7 +33,7 @@ const ALLOW_UNKNOWN: &str = "; with a counter, add --allow-unknown-activity";
 #[command(after_help = "\
 Example:
   interlock lookup --person --id-number 11010519491231002X --device dev-7 --at-least FREEZE \\
-      || echo 'no new credit'")]
+      --purpose application --consent K-17 || echo 'no new credit'")]
 pub(crate) struct Lookup {
     #[command(flatten)]
     subjects: BorrowerArgs,

@@ -24,8 +24,8 @@ pub(crate) enum ReportCommand {
     /// Report everything that this node holds on one borrower, for an access request.
     #[command(after_help = "\
 Example:
-  interlock report person --id-number 11010519491231002X --lang zh --out person.html
-  interlock report person --customer C-1001 -o json")]
+  interlock report person --id-number 11010519491231002X --purpose access --consent R-118 --lang zh --out person.html
+  interlock report person --customer C-1001 --purpose access --consent R-118 -o json")]
     Person {
         #[command(flatten)]
         borrower: Box<BorrowerArgs>,

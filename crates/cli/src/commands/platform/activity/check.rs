@@ -24,7 +24,7 @@ use crate::term::wire;
 #[command(after_help = "\
 Example:
   interlock activity check --id-number 11010519491231002X --device dev-7 --case-ref A-20260105-17 \\
-      --at-least REVIEW || echo 'ask for more proof'")]
+      --purpose application --consent K-17 --at-least REVIEW || echo 'ask for more proof'")]
 pub(crate) struct Check {
     #[command(flatten)]
     applicant: ApplicantArgs,

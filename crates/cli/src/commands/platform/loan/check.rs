@@ -17,7 +17,8 @@ use crate::term::wire;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock loan check L-76 --id-number 11010519491231002X --at-least REVIEW --require-ready || echo 'do not pay out yet'")]
+  interlock loan check L-76 --id-number 11010519491231002X --purpose drawdown --consent K-76 \\
+      --at-least REVIEW --require-ready || echo 'do not pay out yet'")]
 pub(crate) struct Check {
     /// The number of any running, shared loan of this borrower.
     loan: String,

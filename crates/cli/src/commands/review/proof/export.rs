@@ -21,8 +21,8 @@ use crate::view::short;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock proof export --id-number 11010519491231002X --out lock.proof
-  interlock proof export --tag 9f2c...01 --event 1042")]
+  interlock proof export --id-number 11010519491231002X --purpose inquiry --consent R-204 --out lock.proof
+  interlock proof export --tag 9f2c...01 --event 1042 --purpose inquiry --consent R-204")]
 pub(crate) struct Export {
     #[command(flatten)]
     subject: BorrowerArgs,

@@ -141,6 +141,8 @@ notice_next_measure =
     }
 # $measure is notice_next_measure.
 notice_next_change = This measure changes on { $date }, unless new reports arrive. From then on, { $measure }.
+# Replaces notice_next_change if the next measure is less severe.
+notice_next_milder = This measure is replaced by a milder one on { $date }, unless new reports arrive. Under the new measure, { $measure }.
 notice_next_lifted = This measure ends on { $date }, unless new reports arrive.
 notice_own_stays = However, our own decision stays in force until we change it: { $measure }. Contact us to have it reviewed.
 notice_no_change = No automatic change is scheduled.

@@ -148,6 +148,8 @@ notice_next_measure =
     }
 # $measure is notice_next_measure.
 notice_next_change = 如无新的报送记录，该措施将于 { $date } 改为{ $measure }。
+# Replaces notice_next_change if the next measure is less severe.
+notice_next_milder = 如无新的报送记录，该措施将于 { $date } 改为较轻的措施：{ $measure }。
 notice_next_lifted = 如无新的报送记录，该措施将于 { $date } 解除。
 notice_own_stays = 但本机构自行作出的决定在变更前仍然有效：{ $measure }。如需复核，请与我们联系。
 notice_no_change = 该措施暂无自动调整的日期。

@@ -23,8 +23,8 @@ async fn dates_do_not_move_with_monthly_reports_a_restart_or_a_rotation() {
             "since 2090-01-01: your credit limit",
             "first observed on 2090-01-01",
             "最近报送日 2090-04-01",
-            "changes on 2090-05-16",
-            "From then on, we ask you for more proof",
+            "a milder one on 2090-05-16",
+            "Under the new measure, we ask you for more proof",
             "Repaying helps",
         ];
         acme.notice(&says, &[]);
@@ -140,7 +140,7 @@ async fn a_measure_that_lasts_minutes_is_not_announced() {
     step(&acme.0.nodes[0], "2090-01-01T00:10:00Z").await.expect("a later time");
     acme.flag_applying("REVIEW", "MULTI_PLATFORM_BORROWING", "MEDIUM", "A-2");
     acme.on("01-02").await;
-    acme.notice(&["This measure ends on 2090-04-01"], &["From then on"]);
+    acme.notice(&["This measure ends on 2090-04-01"], &["From then on", "the new measure"]);
 }
 
 #[tokio::test]
@@ -281,7 +281,7 @@ async fn a_notice_promises_nothing_milder_than_the_lenders_own_measure() {
         acme.on(day).await;
         acme.notice(
             &["at acme: we cannot offer you credit", "a milder measure", "Repaying helps"],
-            &["nothing is restricted", "changes on", "ends on", "不受影响", "将于"],
+            &["nothing is restricted", "changes on", "a milder one", "ends on", "不受影响", "将于"],
         );
     }
 }
@@ -295,7 +295,7 @@ async fn a_forecast_says_that_an_equal_own_measure_stays() {
     acme.flag_applying("REDUCE_LIMIT", "OVERDUE", "CRITICAL", "L-1");
     acme.on("01-03").await;
     let stays = "stays in force until we change it: your credit limit is reduced";
-    acme.notice(&["changes on", stays, "在变更前仍然有效"], &["a milder measure"]);
+    acme.notice(&["a milder one on", stays, "在变更前仍然有效"], &["a milder measure"]);
 
     let file = acme.0.path("person.html");
     acme.run(&format!("report person {WHO} --lang en --out {}", word(&file)));

@@ -218,7 +218,11 @@ impl Notice<'_> {
             (Some(date), next) => {
                 let name = next.as_str_name().trim_start_matches("MEASURE_");
                 let measure = msg!(notice_next_measure, measure = name, current = measure(next));
-                lines.push(msg!(notice_next_change, date, measure));
+                lines.push(if next < part.measure() {
+                    msg!(notice_next_milder, date, measure)
+                } else {
+                    msg!(notice_next_change, date, measure)
+                });
             }
             (None, _) => lines.extend(self.is_restricted().then(|| msg!(notice_no_change))),
         }

@@ -57,7 +57,7 @@ fn a_borrower_is_told_everything_in_english() {
         "The previous measure ended on 1970-01-03: it was based on a mistake.",
         "  1. a payment is late, first observed on 1970-01-02; reported by Bolt, risk@bolt.example",
         "  2. fraud is suspected",
-        "This measure changes on 1970-01-03,",
+        "This measure is replaced by a milder one on 1970-01-03,",
         "You may ask for a person to look at it.",
         "Contact: Acme, risk@acme.example",
         "within 20 days",
@@ -75,7 +75,7 @@ fn and_in_chinese_with_the_days_of_china() {
         "此前的措施已于 1970-01-03 结束：所依据的信息有误。",
         "  1. 还款逾期（首次记录日 1970-01-02，最近报送日 1970-01-03），报送机构：Bolt，risk@bolt.example",
         "  2. 可疑申请，需核实（首次记录日 1970-01-02，最近报送日 1970-01-03）",
-        "将于 1970-01-04 改为申请借款时补充证明材料。",
+        "将于 1970-01-04 改为较轻的措施：申请借款时补充证明材料。",
         "您可以申请人工复核",
         "请联系：Acme，risk@acme.example",
         "20 天内",
@@ -83,6 +83,23 @@ fn and_in_chinese_with_the_days_of_china() {
         assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");
     }
     assert!(!text.contains("50"), "points are no borrower's business");
+}
+
+#[test]
+fn the_next_measure_is_called_milder_only_if_it_is() {
+    // The letter words both as a stop on credit, so the reader cannot tell which is milder.
+    for (current, next, is_milder) in [
+        (v1::Measure::Lock, v1::Measure::Freeze, true),
+        (v1::Measure::Freeze, v1::Measure::Lock, false),
+    ] {
+        let change = v1::PlannedMeasure { at: Some(at(255_600)), measure: next.into() };
+        let part =
+            v1::BorrowerPart { measure: current.into(), lasting_change: Some(change), ..part() };
+        for (language, word) in [(Language::English, "milder"), (Language::Chinese, "较轻")] {
+            let text = told(&part, language, "UTC");
+            assert_eq!(text.contains(word), is_milder, "{text}");
+        }
+    }
 }
 
 #[test]

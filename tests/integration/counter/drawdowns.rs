@@ -1,6 +1,7 @@
 //! Drawdown checks: who may be asked about, what is counted, and what the node keeps.
 
 use futures_util::future::join_all;
+use interlock_node::metrics::Endpoint as _;
 use interlock_node::system::clock::now;
 use interlock_record::hex;
 use interlock_wire::counter::call_request::Operation;
@@ -19,10 +20,12 @@ use super::{
     on_both_stores, report,
 };
 use crate::approvals::owner;
+use crate::consortium::run;
 use crate::eventually;
 use crate::hostile::reason;
 use crate::importing::{day, person};
 use crate::node::Node;
+use crate::program::terminal::{terminal, typing};
 
 const PASSPORT: &str = "USA910239241";
 
@@ -154,6 +157,33 @@ async fn drawdown_checks_leave_a_fifth_of_the_budget(backing: Backing) {
         check(acme, who, &[]).await;
     }
     assert_eq!(super::refusal(acme).await, "COUNTER_BUDGET_USED");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unknown_loan_costs_one_call_to_the_counter() {
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    let monitor = rig.instances[0].monitor(None).await.expect("it binds no address");
+    let acme = rig.node(0);
+    has_copied(acme).await;
+    assert_eq!(ask(acme, drawdown(1, &[])).await.expect_err("it is unknown"), "NO_SUCH_ENTRY");
+
+    let metrics = monitor.text().await.expect("metrics");
+    assert!(metrics.contains(r#"call_seconds_count{operation="Drawdown"} 1"#), "{metrics}");
+    assert!(!metrics.contains(r#"operation="Get""#), "{metrics}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_terminal_names_the_threshold_and_piped_output_keeps_its_heading() {
+    let rig = Rig::new(found(2), Backing::Memory).run().await;
+    report(rig.node(0), 1, "CURRENT");
+    report(rig.node(1), 1, "CURRENT");
+    let borrower = person(1);
+    let api = rig.node(0).api();
+    let words = ["loan", "check", "L-1", "--id-number", &borrower, "--node", &api];
+    let shown = typing(terminal(&words), "").stdout;
+    assert!(shown.contains("LENDERS  THRESHOLD  UNTIL"), "{shown}");
+    let piped = run(&words);
+    assert!(piped.contains("LENDERS  OF  UNTIL"), "{piped}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

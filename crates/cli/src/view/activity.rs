@@ -34,8 +34,9 @@ impl Render for Option<SeenView> {
 /// A table with a final newline, or nothing.
 impl Render for Vec<ActivityView> {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let titles = ["MEASURE", "COUNTS", "WITHIN", "LENDERS", "OF", "UNTIL"];
-        let mut table = Table::new(&titles).right(&["LENDERS", "OF"]).indented(2);
+        let threshold = worded("THRESHOLD", "OF");
+        let titles = ["MEASURE", "COUNTS", "WITHIN", "LENDERS", threshold, "UNTIL"];
+        let mut table = Table::new(&titles).right(&["LENDERS", threshold]).indented(2);
         for rule in self {
             table.row([
                 rule.measure.to_string(),

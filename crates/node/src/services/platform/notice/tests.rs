@@ -95,9 +95,13 @@ fn the_next_measure_is_called_milder_only_if_it_is() {
         let change = v1::PlannedMeasure { at: Some(at(255_600)), measure: next.into() };
         let part =
             v1::BorrowerPart { measure: current.into(), lasting_change: Some(change), ..part() };
-        for (language, word) in [(Language::English, "milder"), (Language::Chinese, "较轻")] {
+        for (language, milder, neutral) in [
+            (Language::English, "milder", "This measure changes on 1970-01-03,"),
+            (Language::Chinese, "较轻", "将于 1970-01-03 改为暂停借款服务。"),
+        ] {
             let text = told(&part, language, "UTC");
-            assert_eq!(text.contains(word), is_milder, "{text}");
+            assert_eq!(text.contains(milder), is_milder, "{text}");
+            assert_eq!(text.contains(neutral), !is_milder, "{text}");
         }
     }
 }
